@@ -2,7 +2,15 @@
 import warnings
 
 import varpulis
-from chain_programs import SECOND_SERIES, THIRD_SERIES, arrivals, make_case, pieces, program, record
+from chain_programs import (
+    SECOND_SERIES,
+    THIRD_SERIES,
+    arrivals,
+    make_case,
+    pieces,
+    program,
+    record,
+)
 from chain_runs import Engine, parse
 from program import Program, main
 

@@ -170,6 +170,7 @@ std::uint32_t KeyTable::find(std::span<const ColumnPtr> columns, std::size_t row
 /// A key takes up to three dependent cache misses, so each step is done for a block of rows before the next.
 Buffer<std::uint32_t> KeyTable::find_all(std::span<const ColumnPtr> columns, std::size_t rows) const {
   constexpr std::size_t slots_in_cache = 1U << 14U, block = 128;
+  constexpr std::size_t compared_bytes = 47;  // a header and one vector, which often span two cache lines
   const Buffer<std::uint64_t> hash = hashes(columns, rows);
   Buffer<std::uint32_t> ids(rows);
   for (std::size_t begin = 0; begin < rows; begin += block) {
@@ -181,8 +182,9 @@ Buffer<std::uint32_t> KeyTable::find_all(std::span<const ColumnPtr> columns, std
         if (ids[row] != none) __builtin_prefetch(&values_[ids[row] * width_]);
       }
       for (std::size_t row = begin; row < end && columns[0]->kind == ColumnKind::text; ++row) {
-        if (ids[row] != none && !columns[0]->is_absent(row) && !columns[0]->texts[row].is_inline())
-          prefetch_text(values_[ids[row] * width_]);
+        if (ids[row] == none || columns[0]->is_absent(row) || columns[0]->texts[row].is_inline()) continue;
+        prefetch_text(values_[ids[row] * width_]);
+        prefetch_text(values_[ids[row] * width_], compared_bytes);
       }
     }
     for (std::size_t row = begin; row < end; ++row) ids[row] = find(columns, row, hash[row]);

@@ -33,7 +33,8 @@ class RetractableDistinct final : public catalog::RetractableAggregate {
   void change(Arguments arguments, int weight) override {
     if (arguments[0].is_missing() || (skips_nulls_ && arguments[0].is_null())) return;
     const auto entry = counts_.try_emplace(arguments[0], 0).first;
-    if ((entry->second += weight) == 0) counts_.erase(entry);
+    entry->second += weight;
+    if (entry->second == 0) counts_.erase(entry);
   }
   Value result() override { return Value::integer(std::ssize(counts_)); }
   [[nodiscard]] std::uint64_t bytes() const override { return sizeof(*this) + counts_.size() * tree_node_bytes; }
@@ -91,7 +92,8 @@ class RetractedExtreme {
   explicit RetractedExtreme(bool is_maximum) : is_maximum_(is_maximum) {}
   void change(const Value& x, int weight) {
     const auto entry = counts_.try_emplace(x, 0).first;
-    if ((entry->second += weight) == 0) counts_.erase(entry);
+    entry->second += weight;
+    if (entry->second == 0) counts_.erase(entry);
   }
   [[nodiscard]] Value result(std::int64_t count) const {
     if (count == 0) return Value::null();

@@ -50,7 +50,7 @@ CopiedTables choose_copied_tables(const Plan& plan, std::span<const Component> c
     });
   }
   if (copied.empty()) return copied;
-  const CopiedTables all = copied;
+  CopiedTables all = copied;
   std::size_t best = quality(copied);
   for (std::size_t before = 0; before != copied.size();) {
     before = copied.size();

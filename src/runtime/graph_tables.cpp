@@ -34,6 +34,17 @@ EventTime lookup_horizon(StageRunner& reader, std::int64_t idle_timeout, const d
   return horizon;
 }
 
+bool has_waiting_rows(GraphState& state, std::uint32_t shard, const plan::Stage& reader) {
+  const auto has_deadline = [&](std::uint32_t rank) {
+    StageRunner& runner = state.stage(shard, rank);
+    for (std::size_t op = 0; op < runner.operator_count(); ++op) {
+      if (runner.flags_of(op).needs_time && runner.operator_at(op).next_deadline()) return true;
+    }
+    return false;
+  };
+  return has_deadline(reader.rank) || std::ranges::any_of(reader.upstream, has_deadline);
+}
+
 }  // namespace
 
 void link_tables(GraphState& state, std::uint32_t shard) {
@@ -51,11 +62,13 @@ void settle_tables(GraphState& state, std::span<const std::uint32_t> tables, std
                    const data::Epoch& epoch) {
   if (tables.empty() || epoch.positions == 0) return;
   for (const std::uint32_t rank : tables) {
-    EventTime horizon = EventTime::max();
-    for (const std::uint32_t reader : state.table_readers[rank])
-      horizon =
-          std::min(horizon, lookup_horizon(state.stage(shard, reader), state.times[reader].idle_timeout(), epoch));
-    table_of(state.stage(shard, rank)).settle(horizon.ns, epoch.clock.back());
+    table::Table::Readers readers{.clock = epoch.clock.back(), .hold_rows = false};
+    for (const std::uint32_t reader : state.table_readers[rank]) {
+      const EventTime horizon = lookup_horizon(state.stage(shard, reader), state.times[reader].idle_timeout(), epoch);
+      readers.horizon = std::min(readers.horizon, horizon.ns);
+      readers.hold_rows = readers.hold_rows || has_waiting_rows(state, shard, state.plan->stages[reader]);
+    }
+    table_of(state.stage(shard, rank)).settle(readers);
   }
 }
 

@@ -9,6 +9,9 @@
 
 namespace varpulis::runtime {
 
+static_assert(table::Instant::events_begin == due_sequence::of_event(0) &&
+              table::Instant::events_end == due_sequence::of_exclusive_deadline(0));
+
 table::Table& table_of(StageRunner& runner) {
   return static_cast<catalog::TableOperator&>(runner.operator_at(runner.operator_count() - 1)).rows();
 }

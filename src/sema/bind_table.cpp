@@ -165,6 +165,7 @@ void bind_table(Analysis& analysis, Pipeline& pipeline, const TableClauses& clau
   call.arguments = clause_arguments(analysis, pipeline, clauses.key);
   if (call.arguments.empty()) return;
   std::vector<catalog::ExpressionPtr> parts;
+  parts.reserve(call.arguments.size());
   for (const catalog::BoundArgument& part : call.arguments) parts.push_back(part.expression);
   call.arguments.resize(1);
   if (parts.size() > 1) call.arguments.front().expression = expr::array(std::move(parts));

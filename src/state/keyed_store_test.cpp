@@ -34,7 +34,7 @@ TEST(KeyedStore, AReusedIdStartsWithoutStateAndDeadline) {
 }
 
 TEST(KeyedStore, TheNextDueKeyHasTheEarliestDeadline) {
-  std::mt19937_64 random(1);
+  std::mt19937_64 random(1);  // NOLINT(bugprone-random-generator-seed): tests are reproducible
   CounterStore store;
   std::map<std::int64_t, CounterStore::Deadline> model;
   for (std::uint64_t step = 0; step < 20'000; ++step) {

@@ -8,6 +8,9 @@ struct Instant {
   std::int64_t time = INT64_MIN;
   std::uint64_t sequence = 0;  // orders equal times
 
+  /// The sequences of input events lie between these, and those of deadlines outside.
+  static constexpr std::uint64_t events_begin = std::uint64_t{3} << 24U, events_end = std::uint64_t{1} << 63U;
+
   [[nodiscard]] static constexpr Instant last() { return {.time = INT64_MAX, .sequence = UINT64_MAX}; }
   friend auto operator<=>(const Instant&, const Instant&) = default;
 };

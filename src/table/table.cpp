@@ -18,6 +18,9 @@ bool is_spelled_alike(const data::Value& value, const data::Value& key) {
          value.as_text() == key.as_text();
 }
 
+/// Among equal times, an insert from an earlier batch precedes all events that are still to come.
+Instant instant_of_insert(const Row& row) { return {.time = row.time, .sequence = Instant::events_begin}; }
+
 bool is_plain_text(const data::Value& value) {
   return value.kind() == data::Kind::text && value.as_amount() == nullptr;
 }
@@ -32,6 +35,7 @@ bool spells_message_key(const data::Value& key, const data::Value& message_key) 
 
 Row Table::select(std::uint32_t id, const Reading& reading) const {
   const Entry& entry = entries_[id];
+  if (reading.is_by_time && is_recent_insert(entry) && reading.point.as_of < instant_of_insert(entry.row)) return {};
   const Row& row = entry.history == none ? entry.row : histories_[entry.history].versions.select(reading);
   // The table's own time may not have reached the expiry, if its changes are rare.
   return settings_.expiry && expires_at(row) <= reading.point.as_of.time ? Row() : row;
@@ -110,9 +114,13 @@ void Table::put(std::uint32_t id, const Row& row, const Point& point, const data
   const Row before = current(id);
   const bool has_versions = settings_.has_lookups || entries_[id].history != none;
   if (has_versions) {
-    open_history(id).versions.add({.row = row, .point = point}, watermark());
-    add_unsettled(id, histories_[entries_[id].history].versions.versions().back().point.as_of.time);
+    const bool is_insert = settings_.disorder && entries_[id].history == none && !before.exists() && row.exists();
+    History& history = open_history(id).versions;
+    history.add({.row = row, .point = point}, watermark());
+    if (is_insert) inserted_.push_back(id);
+    else add_unsettled(id, history.versions().back().point.as_of.time);
   }
+  entries_[id].is_insert = false;
   set_current(id, row, message_key);
   if (has_versions) return;
   rows_.remove(before);
@@ -128,8 +136,14 @@ Table::OpenHistory& Table::open_history(std::uint32_t id) {
   }
   entry.history = free_histories_.back();
   free_histories_.pop_back();
-  histories_[entry.history].versions.reset(entry.row);
-  return histories_[entry.history];
+  OpenHistory& history = histories_[entry.history];
+  const bool was_absent = settings_.disorder && is_recent_insert(entry);
+  history.versions.reset(was_absent ? Row() : entry.row);
+  if (was_absent) {
+    history.versions.add({.row = entry.row, .point = {.as_of = instant_of_insert(entry.row)}}, INT64_MIN);
+    add_unsettled(id, entry.row.time);
+  }
+  return history;
 }
 
 void Table::add_unsettled(std::uint32_t id, std::int64_t time) {
@@ -144,11 +158,29 @@ void Table::close_history(std::uint32_t id) {
   if (!current(id).exists()) entries_.erase(id);
 }
 
-void Table::settle(std::int64_t horizon, std::int64_t clock) {
-  settled_clock_ = clock;
+/// A table that is loaded before its readers start would otherwise have a history for every row.
+void Table::settle_inserts(bool is_compact) {
+  for (const std::uint32_t id : inserted_) {
+    const std::span<const Version> versions = histories_[entries_[id].history].versions.versions();
+    const Instant as_of = versions[1].point.as_of;
+    const bool is_of_event = as_of.sequence >= Instant::events_begin && as_of.sequence < Instant::events_end;
+    if (is_compact && versions.size() == 2 && is_of_event && as_of.time == current(id).time) {
+      entries_[id].is_insert = true;
+      close_history(id);
+    } else {
+      add_unsettled(id, as_of.time);
+    }
+  }
+  inserted_.clear();
+}
+
+void Table::settle(const Readers& readers) {
+  settled_clock_ = readers.clock;
+  settle_inserts(!readers.hold_rows);
   // Not beyond the watermark, so that a change that is not late finds all versions around it.
   std::optional<std::int64_t> limit = watermark();
-  if (limit) limit = std::min(*limit, horizon);
+  if (limit) limit = std::min(*limit, readers.horizon);
+  horizon_ = limit.value_or(INT64_MAX);
   while (!unsettled_.empty() && (!limit || unsettled_.front().time < *limit)) {
     const std::uint32_t id = unsettled_.front().slot;
     unsettled_.pop();

@@ -31,7 +31,9 @@ class Table {
   [[nodiscard]] std::size_t size() const { return size_; }
   [[nodiscard]] const Row& current(std::uint32_t id) const { return entries_[id].row; }
   /// False: every lookup sees current().
-  [[nodiscard]] bool varies(std::uint32_t id) const { return entries_[id].history != none || settings_.expiry; }
+  [[nodiscard]] bool varies(std::uint32_t id) const {
+    return entries_[id].history != none || settings_.expiry || is_recent_insert(entries_[id]);
+  }
   [[nodiscard]] Row select(std::uint32_t id, const Reading& reading) const;
   void prefetch_row(std::uint32_t id) const {
     __builtin_prefetch(&entries_[id].row);
@@ -76,9 +78,14 @@ class Table {
   [[nodiscard]] std::uint32_t next_expiring() { return entries_.next_due(); }
   /// The maximum for a table without expiry.
   [[nodiscard]] std::int64_t expires_at(const Row& row) const;
-  /// Between batches: all later lookups are at later positions, and those by time at or after `horizon`.
-  /// `clock` is the engine clock at the end of the batch.
-  void settle(std::int64_t horizon, std::int64_t clock);
+  /// What the readers can still ask for after a batch. All their later lookups are at later positions.
+  struct Readers {
+    std::int64_t horizon = INT64_MAX;  // lookups by time are at or after it
+    std::int64_t clock = INT64_MIN;    // the engine clock
+    bool hold_rows = true;             // some lookups are for rows that have already arrived
+  };
+  /// Between batches: removes the versions that no reader needs.
+  void settle(const Readers& readers);
   /// That of the last settle().
   [[nodiscard]] std::int64_t settled_clock() const { return settled_clock_; }
 
@@ -92,6 +99,7 @@ class Table {
     Row row;
     std::uint32_t history = none;  // in `histories_`, which then owns the row
     bool is_message_key = false;   // the key spells the message key, which `message_keys_` then omits
+    bool is_insert = false;        // in place of a history: the key was absent before the time of its row
   };
   struct OpenHistory {
     History versions;
@@ -99,6 +107,10 @@ class Table {
   };
 
   [[nodiscard]] std::optional<std::int64_t> watermark() const;
+  [[nodiscard]] bool is_recent_insert(const Entry& entry) const {
+    return entry.is_insert && entry.row.time >= horizon_;
+  }
+  void settle_inserts(bool is_compact);
   [[nodiscard]] data::Value message_key_of(std::uint32_t id) const;
   void set_current(std::uint32_t id, const Row& row, const data::Value& message_key);
   OpenHistory& open_history(std::uint32_t id);
@@ -121,6 +133,8 @@ class Table {
   std::vector<std::uint32_t> free_histories_;
   data::DeadlineQueue unsettled_;  // one entry for each version that was added, by its time
   std::uint64_t versions_added_ = 0;
+  std::vector<std::uint32_t> inserted_;  // by this batch; their first versions are not in `unsettled_` yet
+  std::int64_t horizon_ = INT64_MIN;     // of the last settle()
 };
 
 }  // namespace varpulis::table

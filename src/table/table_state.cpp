@@ -41,7 +41,10 @@ void Table::save(state::SnapshotWriter& to) const {
     const Entry& entry = entries_[id];
     to.put(message_key_of(id));
     to.put(entry.history != none);
-    if (entry.history == none) return save_row(entry.row, to);
+    if (entry.history == none) {
+      to.put(is_recent_insert(entry));
+      return save_row(entry.row, to);
+    }
     const History& history = histories_[entry.history].versions;
     to.put(std::uint64_t{history.versions().size()});
     for (const Version& version : history.versions()) save_row(version.row, to);
@@ -70,6 +73,7 @@ Result<void> Table::load_key(std::uint32_t id, std::span<const std::uint32_t> la
   VARPULIS_CHECK(from.get(has_versions));
   if (current(id).exists() || entries_[id].history != none) return corrupt_table("a key twice");
   if (!has_versions) {
+    VARPULIS_CHECK(from.get(entries_[id].is_insert));
     VARPULIS_TRY(const Row row, load_row(layouts, from));
     set_current(id, row, message_key);
     return {};

@@ -15,7 +15,9 @@ struct Change {
 };
 
 Point point_at(std::uint64_t position, std::int64_t time) {
-  return {.position = position, .due = Instant::last(), .as_of = {.time = time, .sequence = position}};
+  return {.position = position,
+          .due = Instant::last(),
+          .as_of = {.time = time, .sequence = Instant::events_begin + position}};
 }
 
 void apply_change(Table& table, const Change& change) {
@@ -48,16 +50,17 @@ std::optional<std::int64_t> expected_value(const std::vector<Change>& changes, s
 }
 
 TEST(Table, LookupsByArrivalAndByTimeAgreeWithTheListOfChanges) {
-  constexpr std::int64_t disorder = 8, keys = 6, batch = 10;
+  constexpr std::int64_t disorder = 8, batch = 10;
   const Settings settings = {.has_lookups = true, .disorder = disorder};
-  std::mt19937_64 random(1);
+  std::mt19937_64 random(1);  // NOLINT(bugprone-random-generator-seed): tests are reproducible
   const auto below = [&](std::int64_t end) { return static_cast<std::int64_t>(random() % std::uint64_t(end)); };
   Table table(settings);
   std::vector<Change> changes;
   for (std::int64_t begin = 0; begin < 1000; begin += batch) {
+    const std::int64_t keys = 6 + begin / 20;  // so that new ones appear throughout
     // A change has an even position, and the lookup after it the next one.
     for (std::int64_t now = begin; now < begin + batch; ++now) {
-      changes.push_back({.key = below(keys),
+      changes.push_back({.key = keys - below(6),
                          .value = below(4) == 0 ? std::nullopt : std::optional(now),
                          .point = point_at(2 * std::uint64_t(now), now - below(disorder))});
       apply_change(table, changes.back());
@@ -66,11 +69,11 @@ TEST(Table, LookupsByArrivalAndByTimeAgreeWithTheListOfChanges) {
       for (const bool is_by_time : {false, true}) {
         const Reading reading = {.point = point_at(2 * std::uint64_t(now) + 1, now - disorder),
                                  .is_by_time = is_by_time};
-        const std::int64_t key = below(keys);
+        const std::int64_t key = keys - below(6);
         ASSERT_EQ(looked_up(table, key, reading), expected_value(changes, key, reading)) << now << " " << is_by_time;
       }
     }
-    table.settle(begin + batch - disorder, begin + batch);
+    table.settle({.horizon = begin + batch - disorder, .hold_rows = below(2) == 0});
     if (below(3) > 0) continue;
     state::SnapshotWriter to;
     table.save(to);
@@ -101,6 +104,19 @@ TEST(Table, FindsRowsByTheirMessageKeyAfterARestart) {
     EXPECT_EQ(table.written_under(Value::text(message_key)).size(), count) << message_key;
 }
 
+TEST(Table, RowsThatPrecedeAllReadersNeedNoHistory) {
+  Table by_time({.has_lookups = true, .disorder = 50}), plain;
+  for (std::int64_t now = 0; now < 20'000; ++now) {
+    for (Table* table : {&by_time, &plain}) {
+      apply_change(*table, {.key = now, .value = now, .point = point_at(std::uint64_t(now), now)});
+      if (now % 100 == 99) table->settle({.horizon = INT64_MIN, .hold_rows = false});
+    }
+  }
+  EXPECT_LE(by_time.resident_bytes(), plain.resident_bytes() + plain.resident_bytes() / 10);
+  EXPECT_EQ(looked_up(by_time, 7, {.point = point_at(20'000, 6), .is_by_time = true}), std::nullopt);
+  EXPECT_EQ(looked_up(by_time, 7, {.point = point_at(20'000, 7), .is_by_time = true}), 7);
+}
+
 TEST(Table, MemoryDependsOnTheKeysAndNotOnTheChanges) {
   Table table({.has_lookups = true, .disorder = 50});
   const auto change = [&](std::int64_t from, std::int64_t to) {
@@ -108,7 +124,7 @@ TEST(Table, MemoryDependsOnTheKeysAndNotOnTheChanges) {
       // Keys come and go, and about 500 exist at a time.
       apply_change(table, {.key = now, .value = now, .point = point_at(2 * std::uint64_t(now), now)});
       apply_change(table, {.key = now - 500, .value = {}, .point = point_at(2 * std::uint64_t(now) + 1, now)});
-      if (now % 100 == 99) table.settle(now, now);
+      if (now % 100 == 99) table.settle({.horizon = now});
     }
   };
   change(0, 5000);

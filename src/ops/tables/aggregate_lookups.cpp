@@ -7,28 +7,26 @@
 namespace varpulis::ops {
 namespace {
 
-using namespace catalog;
-
 /// The value of an expression that an earlier operator has put into the field named by its text.
-class EarlyValue final : public BoundExpression {
+class EarlyValue final : public catalog::BoundExpression {
  public:
   explicit EarlyValue(std::string name) : name_(std::move(name)) {}
 
-  [[nodiscard]] data::ColumnPtr evaluate(const data::Rows& rows, EvaluationContext&) const override {
+  [[nodiscard]] data::ColumnPtr evaluate(const data::Rows& rows, catalog::EvaluationContext&) const override {
     const std::size_t column = rows.batch->schema->find(name_);
     if (column == data::Schema::npos) return data::repeat(data::Value(), rows.size());
     return data::gather(rows.batch->columns[column], rows.selection);
   }
   /// That operator has reported any other cause.
-  [[nodiscard]] NoValue explain(const data::Rows&, std::size_t, EvaluationContext&) const override {
-    return {NoValueCause::absent_key, fmt::format("`{}` has no value", name_)};
+  [[nodiscard]] catalog::NoValue explain(const data::Rows&, std::size_t, catalog::EvaluationContext&) const override {
+    return {catalog::NoValueCause::absent_key, fmt::format("`{}` has no value", name_)};
   }
   [[nodiscard]] data::Bitmap lacking_fields(const data::Rows& rows, const data::Bitmap& missing,
-                                            EvaluationContext& context) const override {
-    return context.sought == NoValueCause::absent_key ? missing : data::Bitmap(rows.size(), false);
+                                            catalog::EvaluationContext& context) const override {
+    return context.sought == catalog::NoValueCause::absent_key ? missing : data::Bitmap(rows.size(), false);
   }
-  [[nodiscard]] Dependence dependence() const override { return {.fields = {name_}}; }
-  void collect_fields(FieldUse& use) const override { use.fields.insert(name_); }
+  [[nodiscard]] catalog::Dependence dependence() const override { return {.fields = {name_}}; }
+  void collect_fields(catalog::FieldUse& use) const override { use.fields.insert(name_); }
   [[nodiscard]] std::string text() const override { return name_; }
 
  private:
@@ -37,17 +35,18 @@ class EarlyValue final : public BoundExpression {
 
 struct EarlyValues {
   std::vector<std::string> names;
-  std::vector<ExpressionPtr> expressions;
+  std::vector<catalog::ExpressionPtr> expressions;
 };
 
-class AddEarlyValues final : public Operator {
+class AddEarlyValues final : public catalog::Operator {
  public:
   explicit AddEarlyValues(std::shared_ptr<const EarlyValues> values) : values_(std::move(values)) {}
 
-  void process(const data::Rows& incoming, OperatorContext& context, Emitter& out) override {
+  void process(const data::Rows& incoming, catalog::OperatorContext& context, catalog::Emitter& out) override {
     data::Rows rows = data::compact(incoming);
     std::vector<data::ColumnPtr> columns;
-    for (const ExpressionPtr& each : values_->expressions) columns.push_back(evaluate_optional(*each, rows, context));
+    for (const catalog::ExpressionPtr& each : values_->expressions)
+      columns.push_back(evaluate_optional(*each, rows, context));
     rows.batch = with_fields(*rows.batch, values_->names, columns);
     out.emit(std::move(rows));
   }
@@ -56,29 +55,31 @@ class AddEarlyValues final : public Operator {
   std::shared_ptr<const EarlyValues> values_;
 };
 
-class EarlyValuesSpec final : public OperatorSpec {
+class EarlyValuesSpec final : public catalog::OperatorSpec {
  public:
   explicit EarlyValuesSpec(EarlyValues values) : values_(std::make_shared<const EarlyValues>(std::move(values))) {}
 
-  [[nodiscard]] std::unique_ptr<Operator> make() const override { return std::make_unique<AddEarlyValues>(values_); }
+  [[nodiscard]] std::unique_ptr<catalog::Operator> make() const override {
+    return std::make_unique<AddEarlyValues>(values_);
+  }
   [[nodiscard]] std::string describe() const override {
     return fmt::format("lookup({})", fmt::join(values_->names, ", "));
   }
-  void collect_fields(FieldUse& use) const override {
+  void collect_fields(catalog::FieldUse& use) const override {
     for (const std::string& name : values_->names) use.fields.erase(name);
-    for (const ExpressionPtr& each : values_->expressions) each->collect_fields(use);
+    for (const catalog::ExpressionPtr& each : values_->expressions) each->collect_fields(use);
   }
   [[nodiscard]] std::vector<std::string> fields_added() const override { return values_->names; }
-  [[nodiscard]] StateScope state_scope() const override { return StateScope::nothing(); }
+  [[nodiscard]] catalog::StateScope state_scope() const override { return catalog::StateScope::nothing(); }
 
  private:
   std::shared_ptr<const EarlyValues> values_;
 };
 
 /// A row leaves its group by being evaluated again, which must give the same values.
-bool check_repeatable(std::span<const ExpressionPtr> expressions, const Globals& globals, SourceSpan at,
-                      Diagnostics& diagnostics) {
-  for (const ExpressionPtr& each : expressions) {
+bool check_repeatable(std::span<const catalog::ExpressionPtr> expressions, const catalog::Globals& globals,
+                      SourceSpan at, Diagnostics& diagnostics) {
+  for (const catalog::ExpressionPtr& each : expressions) {
     if (!each || each->dependence().is_repeatable(globals.mutable_slots())) continue;
     diagnostics
         .error("E187", at,
@@ -92,12 +93,12 @@ bool check_repeatable(std::span<const ExpressionPtr> expressions, const Globals&
 
 }  // namespace
 
-AggregatesWithTables::EarlyLookups AggregateSpec::with_early_lookups() const {
-  const auto looks_up = [](const ExpressionPtr& each) { return each && !each->dependence().tables.empty(); };
+catalog::AggregatesWithTables::EarlyLookups AggregateSpec::with_early_lookups() const {
+  const auto looks_up = [](const catalog::ExpressionPtr& each) { return each && !each->dependence().tables.empty(); };
   auto plan = std::make_shared<AggregatePlan>(*plan_);
   EarlyValues early;
-  for (BoundAggregate& call : plan->calls) {
-    for (ExpressionPtr& argument : call.arguments) {
+  for (catalog::BoundAggregate& call : plan->calls) {
+    for (catalog::ExpressionPtr& argument : call.arguments) {
       if (!looks_up(argument)) continue;
       std::string name = argument->text();
       if (std::ranges::count(early.names, name) == 0) {
@@ -114,17 +115,18 @@ AggregatesWithTables::EarlyLookups AggregateSpec::with_early_lookups() const {
           .items_look_up = items_look_up};
 }
 
-OperatorSpecPtr AggregateSpec::over_table(std::vector<BoundOperator> before, const Globals& globals, SourceSpan at,
-                                          Diagnostics& diagnostics) const {
-  std::vector<BoundOperator> row_wise;
-  for (BoundOperator& each : before) {
-    const PartitionKey* const partition = each.spec->partition_key();
-    const std::vector<ExpressionPtr> expressions =
+catalog::OperatorSpecPtr AggregateSpec::over_table(std::vector<catalog::BoundOperator> before,
+                                                   const catalog::Globals& globals, SourceSpan at,
+                                                   Diagnostics& diagnostics) const {
+  std::vector<catalog::BoundOperator> row_wise;
+  for (catalog::BoundOperator& each : before) {
+    const catalog::PartitionKey* const partition = each.spec->partition_key();
+    const std::vector<catalog::ExpressionPtr> expressions =
         partition != nullptr ? std::vector{partition->key} : dynamic_cast<const RowWise&>(*each.spec).expressions();
     if (!check_repeatable(expressions, globals, each.at, diagnostics)) return nullptr;
     if (partition == nullptr) row_wise.push_back(std::move(each));
   }
-  for (const BoundAggregate& call : plan_->calls) {
+  for (const catalog::BoundAggregate& call : plan_->calls) {
     if (!check_repeatable(call.arguments, globals, at, diagnostics)) return nullptr;
     if (call.descriptor->make_retractable != nullptr) continue;
     diagnostics

@@ -8,15 +8,13 @@
 namespace varpulis::ops {
 namespace {
 
-using namespace catalog;
-
-class KeySpec final : public TableSpec {
+class KeySpec final : public catalog::TableSpec {
  public:
   explicit KeySpec(TablePlan plan) : plan_(std::make_shared<const TablePlan>(std::move(plan))) {}
 
-  [[nodiscard]] std::unique_ptr<Operator> make() const override { return make_table_operator(plan_); }
-  [[nodiscard]] const TableUse& use() const override { return plan_->use; }
-  [[nodiscard]] OperatorSpecPtr with_use(TableUse use) const override {
+  [[nodiscard]] std::unique_ptr<catalog::Operator> make() const override { return make_table_operator(plan_); }
+  [[nodiscard]] const catalog::TableUse& use() const override { return plan_->use; }
+  [[nodiscard]] catalog::OperatorSpecPtr with_use(catalog::TableUse use) const override {
     TablePlan plan = *plan_;
     plan.use = std::move(use);
     return std::make_shared<KeySpec>(std::move(plan));
@@ -29,41 +27,41 @@ class KeySpec final : public TableSpec {
     return text;
   }
   /// All fields are stored, so that a later version of the program can read others.
-  void collect_fields(FieldUse& use) const override {
+  void collect_fields(catalog::FieldUse& use) const override {
     if (plan_->use.file) return;
-    FieldUse stored;
+    catalog::FieldUse stored;
     stored.everything = true;
     plan_->key->collect_fields(stored);
     if (plan_->delete_when) plan_->delete_when->collect_fields(stored);
-    FieldUse own = fields_read_through(plan_->row_wise, std::move(stored));
+    catalog::FieldUse own = fields_read_through(plan_->row_wise, std::move(stored));
     use.everything = use.everything || own.everything;
     use.fields.merge(own.fields);
     if (!own.everything) use.fields.emplace("_op");
-    if (plan_->use.has_tombstones) use.fields.emplace(message_key_field);
+    if (plan_->use.has_tombstones) use.fields.emplace(catalog::message_key_field);
   }
-  [[nodiscard]] OperatorFlags flags() const override {
+  [[nodiscard]] catalog::OperatorFlags flags() const override {
     return {.passes_event = false,
             .needs_time = plan_->expiry || plan_->use.disorder,
             .holds_rows = plan_->emits_expiries(),
             .needs_order = !plan_->use.file};
   }
-  [[nodiscard]] Lineage lineage() const override { return {.begins = plan_->use.file != nullptr}; }
+  [[nodiscard]] catalog::Lineage lineage() const override { return {.begins = plan_->use.file != nullptr}; }
   [[nodiscard]] EventTime earliest_deadline(EventTime row) const override {
     return plan_->expiry ? EventTime{later_by(row.ns, *plan_->expiry)} : EventTime::max();
   }
-  [[nodiscard]] std::optional<CarriedField> carried(std::string_view field) const override {
+  [[nodiscard]] std::optional<catalog::CarriedField> carried(std::string_view field) const override {
     return plan_->use.file ? std::nullopt : carried_through(plan_->row_wise, field);
   }
-  [[nodiscard]] StateScope state_scope() const override {
+  [[nodiscard]] catalog::StateScope state_scope() const override {
     if (plan_->emits_expiries())
       return {.hint = "remove `.expire` from the table, or move its aggregate to a separate program"};
     const auto is_unchanged = [this](const std::string& field) {
-      const std::optional<CarriedField> before = carried(field);
+      const std::optional<catalog::CarriedField> before = carried(field);
       return before && before->name == field;
     };
-    if (!std::ranges::all_of(fields_of_key(*plan_->key), is_unchanged))
+    if (!std::ranges::all_of(catalog::fields_of_key(*plan_->key), is_unchanged))
       return {.hint = "use a field of the input events as the key of the table"};
-    return {.rows = StateScope::Rows::of_one_key,
+    return {.rows = catalog::StateScope::Rows::of_one_key,
             .key = plan_->key,
             .keys = {plan_->key},
             .needs_whole_key = true,
@@ -81,7 +79,7 @@ class KeySpec final : public TableSpec {
   std::shared_ptr<const TablePlan> plan_;
 };
 
-OperatorSpecPtr bind(const BoundCall& call, Diagnostics&) {
+catalog::OperatorSpecPtr bind(const catalog::BoundCall& call, Diagnostics&) {
   TablePlan plan{.name = std::make_shared<const std::string>(call.stream),
                  .row_wise = {},
                  .key = call.find("key")->expression,
@@ -89,20 +87,22 @@ OperatorSpecPtr bind(const BoundCall& call, Diagnostics&) {
                  .expiry = std::nullopt,
                  .use = {},
                  .roots = RootNumbers(call)};
-  if (const BoundArgument* row_wise = call.find(row_wise_argument)) plan.row_wise = row_wise->branch;
-  if (const BoundArgument* condition = call.find(delete_argument)) plan.delete_when = condition->expression;
-  if (const BoundArgument* expiry = call.find(expiry_argument)) plan.expiry = expiry->constant.as_duration();
+  if (const catalog::BoundArgument* row_wise = call.find(catalog::row_wise_argument)) plan.row_wise = row_wise->branch;
+  if (const catalog::BoundArgument* condition = call.find(catalog::delete_argument))
+    plan.delete_when = condition->expression;
+  if (const catalog::BoundArgument* expiry = call.find(catalog::expiry_argument))
+    plan.expiry = expiry->constant.as_duration();
   return std::make_shared<KeySpec>(std::move(plan));
 }
 
 }  // namespace
 
-OperatorDescriptor key_operator() {
+catalog::OperatorDescriptor key_operator() {
   return {
       .name = "key",
-      .topic = OperatorTopic::several_streams,
+      .topic = catalog::OperatorTopic::several_streams,
       .parameters = {{.name = "key",
-                      .kind = ParameterKind::expression,
+                      .kind = catalog::ParameterKind::expression,
                       .repeated = true,
                       .summary = "The key of a row. A lookup lists several keys in brackets: `T[[site, host]]`."}},
       .summary = "In a `table` declaration, stores the latest row of each key.",
@@ -124,12 +124,12 @@ OperatorDescriptor key_operator() {
   };
 }
 
-OperatorDescriptor delete_when_operator() {
+catalog::OperatorDescriptor delete_when_operator() {
   return {
       .name = "delete_when",
-      .topic = OperatorTopic::several_streams,
+      .topic = catalog::OperatorTopic::several_streams,
       .parameters = {{.name = "condition",
-                      .kind = ParameterKind::condition,
+                      .kind = catalog::ParameterKind::condition,
                       .summary = "The condition under which a change deletes the row of its key."}},
       .summary = "After `.key`, deletes a row when a change satisfies a condition.",
       .details = "A change for which the condition has no value is stored, with a warning.",
@@ -145,12 +145,12 @@ OperatorDescriptor delete_when_operator() {
   };
 }
 
-OperatorDescriptor expire_operator() {
+catalog::OperatorDescriptor expire_operator() {
   return {
       .name = "expire",
-      .topic = OperatorTopic::several_streams,
+      .topic = catalog::OperatorTopic::several_streams,
       .parameters = {{.name = "time",
-                      .kind = ParameterKind::duration,
+                      .kind = catalog::ParameterKind::duration,
                       .summary = "How long a row remains after the timestamp of its last change."}},
       .summary = "After `.key`, deletes the rows that have not changed for a period.",
       .details = "The period is measured in event time.",

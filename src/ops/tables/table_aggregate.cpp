@@ -14,10 +14,9 @@
 namespace varpulis::ops {
 namespace {
 
-using namespace catalog;
-using RowWiseOperators = std::shared_ptr<const std::vector<BoundOperator>>;
+using RowWiseOperators = std::shared_ptr<const std::vector<catalog::BoundOperator>>;
 
-class TableAggregate final : public TableAggregateOperator {
+class TableAggregate final : public catalog::TableAggregateOperator {
  public:
   TableAggregate(const AggregateSpec& spec, RowWiseOperators row_wise)
       : plan_(spec.plan()),
@@ -27,12 +26,12 @@ class TableAggregate final : public TableAggregateOperator {
         events_(plan_),
         before_(plan_->calls.size()),
         after_(plan_->calls.size()) {
-    for (const BoundAggregate& call : plan_->calls)
+    for (const catalog::BoundAggregate& call : plan_->calls)
       takes_numbers_.push_back(call.descriptor->make(call.constants)->takes_numbers());
   }
 
-  void process(const data::Rows& rows, OperatorContext& context, Emitter& out) override {
-    const data::Column* const removed_at = rows.batch->find(removed_column);
+  void process(const data::Rows& rows, catalog::OperatorContext& context, catalog::Emitter& out) override {
+    const data::Column* const removed_at = rows.batch->find(catalog::removed_column);
     data::Bitmap is_new(rows.size(), true), is_removed(rows.size(), false);
     for (std::size_t i = 0; removed_at != nullptr && i < rows.size(); ++i) {
       if (!removed_at->is_missing(rows.row(i))) is_removed.set(i);
@@ -40,19 +39,19 @@ class TableAggregate final : public TableAggregateOperator {
     is_new.subtract(is_removed);
     // What is wrong with a row was reported when it was added.
     catalog::DiscardedEffects discarded;
-    OperatorContext quiet = catalog::with_effects(context, discarded);
+    catalog::OperatorContext quiet = catalog::with_effects(context, discarded);
     const Side added = evaluate_side(rows, is_new, context), removed = evaluate_side(rows, is_removed, quiet);
     for (std::size_t i = 0; i < rows.size(); ++i) {
       const std::int64_t time = is_removed[i] ? removed_at->value(rows.row(i)).as_time().ns : rows.time(i).ns;
       if (is_removed[i]) apply(removed, i, -1);
-      if (is_removed[i] && rows.batch->find(replaced_column)->value(rows.row(i)).is_true()) ++i;
+      if (is_removed[i] && rows.batch->find(catalog::replaced_column)->value(rows.row(i)).is_true()) ++i;
       if (is_new[i]) apply(added, i, 1);
       collect_changed_groups(rows, i, time, context);
     }
     if (keys_.size() > 0) emit(context, quiet, out);
   }
 
-  void add_rows_of(const table::Table& table, OperatorContext& context) override {
+  void add_rows_of(const table::Table& table, catalog::OperatorContext& context) override {
     constexpr std::size_t batch_rows = 4096;
     table::RowBatch batch;
     ResultKeys keys;
@@ -75,7 +74,7 @@ class TableAggregate final : public TableAggregateOperator {
     if (keys.size() > 0) flush();
   }
 
-  [[nodiscard]] StateUsage usage() const override {
+  [[nodiscard]] catalog::StateUsage usage() const override {
     const std::uint64_t bytes = groups_.resident_bytes([](const Group& group) {
       std::uint64_t own = data::array_bytes(group.calls);
       for (const auto& call : group.calls) own += call->bytes();
@@ -89,7 +88,7 @@ class TableAggregate final : public TableAggregateOperator {
  private:
   struct Group {
     std::int64_t rows = 0;
-    std::vector<std::unique_ptr<RetractableAggregate>> calls;
+    std::vector<std::unique_ptr<catalog::RetractableAggregate>> calls;
   };
   /// The added or the removed rows of a batch.
   struct Side {
@@ -105,7 +104,7 @@ class TableAggregate final : public TableAggregateOperator {
     std::vector<data::Value> before;  // empty: the group is new
   };
 
-  Side evaluate_side(const data::Rows& input, const data::Bitmap& chosen, OperatorContext& context) {
+  Side evaluate_side(const data::Rows& input, const data::Bitmap& chosen, catalog::OperatorContext& context) {
     Side side{.results = row_wise_.run(input, chosen, context)};
     const data::Rows& rows = side.results.rows;
     if (rows.empty()) return side;
@@ -113,9 +112,9 @@ class TableAggregate final : public TableAggregateOperator {
                                 : data::repeat(data::Value::boolean(true), rows.size());
     side.hashes = groups_.hashes({&side.key, 1}, rows.size());
     for (std::size_t k = 0; k < plan_->calls.size(); ++k) {
-      const BoundAggregate& call = plan_->calls[k];
+      const catalog::BoundAggregate& call = plan_->calls[k];
       std::vector<data::ColumnPtr>& columns = side.arguments.emplace_back();
-      for (const ExpressionPtr& argument : call.arguments)
+      for (const catalog::ExpressionPtr& argument : call.arguments)
         columns.push_back(argument ? evaluate_optional(*argument, rows, context) : nullptr);
       if (columns.empty() || columns.front() == nullptr) continue;
       report_counted_null(call, *columns.front(), rows, context.effects);
@@ -141,7 +140,7 @@ class TableAggregate final : public TableAggregateOperator {
     }
     group.rows += weight;
     for (std::size_t k = 0; k < group.calls.size(); ++k) {
-      const BoundAggregate& call = plan_->calls[k];
+      const catalog::BoundAggregate& call = plan_->calls[k];
       values_.resize(arguments_given(call));
       for (std::size_t a = 0; a < values_.size(); ++a) {
         const data::ColumnPtr& column = side.arguments[k][a];
@@ -151,7 +150,8 @@ class TableAggregate final : public TableAggregateOperator {
     }
   }
 
-  void collect_changed_groups(const data::Rows& rows, std::size_t i, std::int64_t time, OperatorContext& context) {
+  void collect_changed_groups(const data::Rows& rows, std::size_t i, std::int64_t time,
+                              catalog::OperatorContext& context) {
     for (const Touched& touched : touched_) {
       const Group& group = groups_[touched.id];
       values_.clear();
@@ -177,9 +177,10 @@ class TableAggregate final : public TableAggregateOperator {
     touched_.clear();
   }
 
-  static void report_mixed_kinds(const BoundAggregate& call, const data::Rows& rows, std::size_t i, Effects& effects) {
+  static void report_mixed_kinds(const catalog::BoundAggregate& call, const data::Rows& rows, std::size_t i,
+                                 catalog::Effects& effects) {
     const std::string argument = call.arguments.front()->text();
-    effects.count(Counter::type_error);
+    effects.count(catalog::Counter::type_error);
     effects.warn_once(rows, i, "mixed kinds " + argument,
                       fmt::format("`{}` mixes numbers and durations; an aggregate over a table uses only the numbers. "
                                   "Hint: convert the numbers to durations, as in `x * 1s`",
@@ -187,11 +188,11 @@ class TableAggregate final : public TableAggregateOperator {
   }
 
   /// An item such as `max(x) > 100` may stay the same although its calls have changed.
-  void emit(OperatorContext& context, OperatorContext& quiet, Emitter& out) {
+  void emit(catalog::OperatorContext& context, catalog::OperatorContext& quiet, catalog::Emitter& out) {
     const std::size_t count = keys_.size();
     const data::KeysPtr keys = keys_.finish(context.epoch);
     const data::ColumnPtr group_keys = group_keys_.finish(count);
-    const auto make = [&](std::vector<data::ColumnBuilder>& calls, OperatorContext& with) {
+    const auto make = [&](std::vector<data::ColumnBuilder>& calls, catalog::OperatorContext& with) {
       std::vector<data::ColumnPtr> columns;
       columns.reserve(calls.size());
       for (data::ColumnBuilder& call : calls) columns.push_back(call.finish(count));
@@ -226,41 +227,41 @@ class TableAggregate final : public TableAggregateOperator {
   ResultKeys keys_;
 };
 
-class TableAggregateSpec final : public OperatorSpec, public CarriesKey {
+class TableAggregateSpec final : public catalog::OperatorSpec, public catalog::CarriesKey {
  public:
   TableAggregateSpec(std::shared_ptr<const AggregateSpec> aggregate, RowWiseOperators row_wise)
       : aggregate_(std::move(aggregate)), row_wise_(std::move(row_wise)) {}
 
-  [[nodiscard]] std::unique_ptr<Operator> make() const override {
+  [[nodiscard]] std::unique_ptr<catalog::Operator> make() const override {
     return std::make_unique<TableAggregate>(*aggregate_, row_wise_);
   }
   [[nodiscard]] std::string describe() const override { return described_before(*row_wise_) + aggregate_->describe(); }
-  void collect_fields(FieldUse& use) const override {
-    FieldUse own;
+  void collect_fields(catalog::FieldUse& use) const override {
+    catalog::FieldUse own;
     aggregate_->collect_fields(own);
     own = fields_read_through(*row_wise_, std::move(own));
     use.everything = use.everything || own.everything;
     use.fields.merge(own.fields);
   }
-  [[nodiscard]] OperatorFlags flags() const override { return {.passes_event = false}; }
-  [[nodiscard]] Lineage lineage() const override { return {.begins = true}; }
-  [[nodiscard]] OperatorSpecPtr partitioned(const PartitionKey& key) const override {
+  [[nodiscard]] catalog::OperatorFlags flags() const override { return {.passes_event = false}; }
+  [[nodiscard]] catalog::Lineage lineage() const override { return {.begins = true}; }
+  [[nodiscard]] catalog::OperatorSpecPtr partitioned(const catalog::PartitionKey& key) const override {
     return around(aggregate_->partitioned(key));
   }
-  [[nodiscard]] OperatorSpecPtr carrying(const ExpressionPtr& key) const override {
+  [[nodiscard]] catalog::OperatorSpecPtr carrying(const catalog::ExpressionPtr& key) const override {
     return around(aggregate_->carrying(key));
   }
-  [[nodiscard]] OperatorSpecPtr with_projection(const FieldUse& of_output) const override {
+  [[nodiscard]] catalog::OperatorSpecPtr with_projection(const catalog::FieldUse& of_output) const override {
     return around(aggregate_->with_projection(of_output));
   }
-  [[nodiscard]] StateScope state_scope() const override {
+  [[nodiscard]] catalog::StateScope state_scope() const override {
     return {.hint = "move the aggregate over the table to a separate program"};
   }
   [[nodiscard]] std::string state_key() const override { return "aggregate of a table"; }
   [[nodiscard]] std::string state_bound() const override { return "the aggregates of the table's current rows"; }
 
  private:
-  [[nodiscard]] OperatorSpecPtr around(const OperatorSpecPtr& aggregate) const {
+  [[nodiscard]] catalog::OperatorSpecPtr around(const catalog::OperatorSpecPtr& aggregate) const {
     if (!aggregate) return nullptr;
     return std::make_shared<TableAggregateSpec>(std::static_pointer_cast<const AggregateSpec>(aggregate), row_wise_);
   }
@@ -271,10 +272,10 @@ class TableAggregateSpec final : public OperatorSpec, public CarriesKey {
 
 }  // namespace
 
-OperatorSpecPtr aggregate_over_table(std::shared_ptr<const AggregateSpec> aggregate,
-                                     std::vector<BoundOperator> row_wise) {
-  return std::make_shared<TableAggregateSpec>(std::move(aggregate),
-                                              std::make_shared<const std::vector<BoundOperator>>(std::move(row_wise)));
+catalog::OperatorSpecPtr aggregate_over_table(std::shared_ptr<const AggregateSpec> aggregate,
+                                              std::vector<catalog::BoundOperator> row_wise) {
+  return std::make_shared<TableAggregateSpec>(
+      std::move(aggregate), std::make_shared<const std::vector<catalog::BoundOperator>>(std::move(row_wise)));
 }
 
 }  // namespace varpulis::ops

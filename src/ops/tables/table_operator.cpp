@@ -11,16 +11,14 @@
 namespace varpulis::ops {
 namespace {
 
-using namespace catalog;
-
 /// These describe a message, not the row that it carries.
 bool is_of_message(std::string_view field) {
-  constexpr std::array<std::string_view, 8> names = {message_key_field, "_topic",  "_partition", "_offset",
-                                                     "_headers",        "_before", "_old",       "_source"};
+  constexpr std::array<std::string_view, 8> names = {
+      catalog::message_key_field, "_topic", "_partition", "_offset", "_headers", "_before", "_old", "_source"};
   return field.starts_with('#') || (field.starts_with('_') && std::ranges::count(names, field) > 0);
 }
 
-class StoringOperator final : public TableOperator {
+class StoringOperator final : public catalog::TableOperator {
  public:
   explicit StoringOperator(std::shared_ptr<const TablePlan> plan)
       : plan_(std::move(plan)),
@@ -30,13 +28,13 @@ class StoringOperator final : public TableOperator {
 
   table::Table& rows() override { return table_; }
 
-  void begin_batch(const data::Rows& rows, OperatorContext& context) override {
+  void begin_batch(const data::Rows& rows, catalog::OperatorContext& context) override {
     batch_ = &rows;
     if (rows.empty() || plan_->use.file) return;
     changes_.read(rows, table_, context);
-    message_keys_ = plan_->use.has_tombstones ? rows.batch->find(message_key_field) : nullptr;
+    message_keys_ = plan_->use.has_tombstones ? rows.batch->find(catalog::message_key_field) : nullptr;
   }
-  void take_rows(std::uint32_t begin, std::uint32_t end, OperatorContext& context) override {
+  void take_rows(std::uint32_t begin, std::uint32_t end, catalog::OperatorContext& context) override {
     table_.advance(context.time.ns);
     for (std::uint32_t i = begin; i < end; ++i) {
       const Step step{
@@ -47,7 +45,7 @@ class StoringOperator final : public TableOperator {
       else take_change(i, step, context);
     }
   }
-  void take_deadline(const Firing& firing, OperatorContext& context) override {
+  void take_deadline(const catalog::Firing& firing, catalog::OperatorContext& context) override {
     const std::uint32_t id = table_.next_expiring();
     const table::Instant due{.time = table_.expires_at(table_.current(id))};
     const Step step{.cause = {.position = firing.position,
@@ -58,27 +56,28 @@ class StoringOperator final : public TableOperator {
     table_.advance(context.time.ns);
     remove(id, step, context);
   }
-  void end_batch(const data::Rows& rows, OperatorContext& context, Emitter& out) override {
+  void end_batch(const data::Rows& rows, catalog::OperatorContext& context, catalog::Emitter& out) override {
     table_.advance(context.time.ns);
     changes_.clear();
     output_.emit(context, out);
     if (!rows.empty()) warning_.measure(*this, table_.size(), rows, context);
   }
   /// A row may have expired before the first step of this batch.
-  void advance(TimeSteps steps, const data::Rows& rows, OperatorContext& context, Emitter& out) override {
+  void advance(catalog::TimeSteps steps, const data::Rows& rows, catalog::OperatorContext& context,
+               catalog::Emitter& out) override {
     if (!plan_->expiry && !plan_->use.disorder) return process(rows, context, out);
-    OperatorContext resumed = context;
+    catalog::OperatorContext resumed = context;
     resumed.time = std::max(context.time, EventTime{table_.time()});
-    TimedOperator::advance(steps, rows, resumed, out);
+    catalog::TimedOperator::advance(steps, rows, resumed, out);
   }
-  std::optional<Deadline> next_deadline() override {
+  std::optional<catalog::Deadline> next_deadline() override {
     const std::uint32_t id = table_.next_expiring();
     if (id == table::Table::none) return std::nullopt;
-    return Deadline{.time = {table_.expires_at(table_.current(id))}};
+    return catalog::Deadline{.time = {table_.expires_at(table_.current(id))}};
   }
 
-  void add_accounts(std::vector<BudgetAccount*>& to) override { to.push_back(&account_); }
-  [[nodiscard]] StateUsage usage() const override {
+  void add_accounts(std::vector<catalog::BudgetAccount*>& to) override { to.push_back(&account_); }
+  [[nodiscard]] catalog::StateUsage usage() const override {
     return {.keys = table_.size(), .rows = table_.size(), .bytes = table_.resident_bytes()};
   }
   void save(state::SnapshotWriter& to) const override {
@@ -102,7 +101,7 @@ class StoringOperator final : public TableOperator {
     return message_keys_ == nullptr ? data::Value() : message_keys_->value(batch_->row(i));
   }
 
-  void take_change(std::uint32_t i, const Step& step, OperatorContext& context) {
+  void take_change(std::uint32_t i, const Step& step, catalog::OperatorContext& context) {
     const TableChanges::Change change = changes_.of(i);
     if (change.kind == TableChanges::Kind::ignored) return;
     if (change.kind == TableChanges::Kind::tombstone) return take_tombstone(message_key(i), step, context);
@@ -122,14 +121,14 @@ class StoringOperator final : public TableOperator {
     if (plan_->expiry && table_.expires_at(table_.current(id)) <= table_.time()) remove(id, step, context);
   }
 
-  void take_tombstone(const data::Value& key, const Step& step, OperatorContext& context) {
+  void take_tombstone(const data::Value& key, const Step& step, catalog::OperatorContext& context) {
     std::vector<std::uint32_t> ids = table_.written_under(key);
     std::ranges::sort(ids, {}, [this](std::uint32_t id) { return data::hash(table_.key(id)); });  // ids are not saved
     for (const std::uint32_t id : ids) remove(id, step, context);
   }
 
   /// Makes the table equal to the file, which differs from the saved rows only after a reload.
-  void take_file(const table::Table& file, const Step& step, OperatorContext& context) {
+  void take_file(const table::Table& file, const Step& step, catalog::OperatorContext& context) {
     for (std::uint32_t id = 0; id < table_.keys().id_end(); ++id) {
       if (table_.keys().holds(id) && file.keys().find(table_.keys().key(id)) == table::Table::none)
         remove(id, step, context);
@@ -151,23 +150,23 @@ class StoringOperator final : public TableOperator {
 
   /// Stores `names_` and `values_`.
   void upsert(std::uint32_t id, const Step& step, const data::Value& message, std::optional<std::uint64_t> root,
-              OperatorContext& context) {
+              catalog::OperatorContext& context) {
     output_.add_removed(id, step.cause, step.time, true, context);
     table_.put(id, table_.make_row(id, names_, values_, step.time), step.point, message);
     output_.add_current(id, step.cause, root, context);
   }
 
-  void remove(std::uint32_t id, const Step& step, OperatorContext& context) {
+  void remove(std::uint32_t id, const Step& step, catalog::OperatorContext& context) {
     output_.add_removed(id, step.cause, step.time, false, context);
     table_.put(id, {.time = step.time}, step.point);
   }
 
   std::shared_ptr<const TablePlan> plan_;
-  std::string key_field_ = field_named_by(*plan_->key);
+  std::string key_field_ = catalog::field_named_by(*plan_->key);
   table::Table table_;
   TableChanges changes_;
   TableOutput output_;
-  BudgetAccount account_;
+  catalog::BudgetAccount account_;
   BudgetWarning warning_{account_,
                          "a table stores all its rows regardless of the budget. Hint: store fewer fields with "
                          "`.select`, or remove rows with `.delete_when` or `.expire`"};
@@ -180,7 +179,7 @@ class StoringOperator final : public TableOperator {
 
 }  // namespace
 
-std::unique_ptr<Operator> make_table_operator(std::shared_ptr<const TablePlan> plan) {
+std::unique_ptr<catalog::Operator> make_table_operator(std::shared_ptr<const TablePlan> plan) {
   return std::make_unique<StoringOperator>(std::move(plan));
 }
 
