@@ -120,18 +120,20 @@ void show_table(const table::Table& rows, bool has_times, StatePager& pager) {
   });
 }
 
+/// Null if the operator cannot describe its state.
+catalog::ShowsState* as_shown(catalog::Operator& shard) { return dynamic_cast<catalog::ShowsState*>(&shard); }
+
 /// An empty shard of the operator that can describe its state.
 std::unique_ptr<catalog::Operator> make_shard(const ShownPart& part) {
   const catalog::OperatorSpecPtr& spec = part.stage->operators[part.op].spec;
   std::unique_ptr<catalog::Operator> shard = spec->make();
   // All matchers save one format, but only the general one describes it.
-  if (part.kind == "match" && dynamic_cast<catalog::ShowsState*>(shard.get()) == nullptr)
-    return spec->without_fast_paths()->make();
+  if (part.kind == "match" && as_shown(*shard) == nullptr) return spec->without_fast_paths()->make();
   return shard;
 }
 
 Result<void> show_operator(const plan::Plan& plan, const ShownPart& part, catalog::Operator& shard, StatePager& pager) {
-  auto* const shown = dynamic_cast<catalog::ShowsState*>(&shard);
+  catalog::ShowsState* const shown = as_shown(shard);
   if (shown == nullptr)
     return Error(ErrorCode::invalid_argument,
                  fmt::format("cannot list the state of `{}` in stream {}. Hint: inspect another stream",
