@@ -417,7 +417,8 @@ class CsvDecoder final : public SplittableDecoder {
     for (std::size_t i = 0; csv_.on_bad_cell && i < columns_.size(); ++i) {
       // Such cells may also be codes, so they remain strings that calculate as numbers.
       CsvColumnType& type = columns_[i].type;
-      if (type.type == CsvType::text && !type.amounts && guesses[i].is_mostly_numbers()) type.amounts.emplace();
+      if (type.type == CsvType::text && !type.amounts && guesses[i].is_mostly_numbers())
+        type.amounts = CsvColumnType::Amounts{};
     }
     return true;
   }
