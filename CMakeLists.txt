@@ -1,4 +1,4 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(varpulis VERSION 0.4.0 LANGUAGES CXX)
 
 # A project that takes this one in (FetchContent) gets the library alone.

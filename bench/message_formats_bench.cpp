@@ -61,7 +61,7 @@ catalog::Catalog feed_catalog() {
 /// JSON if there is no codec.
 std::vector<std::string> orders(const schema::SchemaPtr& codec) {
   std::vector<std::string> payloads(batch_size * batch_count);
-  for (std::int64_t i = 0; std::string & payload : payloads) {
+  for (std::int64_t i = 0; std::string& payload : payloads) {
     const std::int64_t mixed = ++i * 2'654'435'761 % 1'000'003;
     payload = fmt::format(R"({{"timestamp":{},"order_id":{},"customer":"user-{}","product":"catalog/item-{:06}",)"
                           R"("quantity":{},"price":{}.{:02},"express":{},"country":"{}"}})",

@@ -5,18 +5,25 @@ if(NOT LINUX OR NOT TARGET varpulis OR VARPULIS_SANITIZE OR VARPULIS_TARGET OR N
 endif()
 include(CheckCXXSourceCompiles)
 check_cxx_source_compiles("#include <cstdlib>
-static_assert(__GLIBC_MINOR__ == 36 && _GLIBCXX_RELEASE == 12);
+static_assert(__GLIBC_MINOR__ == 36);
 int main() {}" VARPULIS_BASELINE)
 if(NOT VARPULIS_BASELINE)
   return()
 endif()
 
 add_library(varpulis_baseline OBJECT ${PROJECT_SOURCE_DIR}/src/os/baseline/symbols.cpp)
-foreach(symbol IN ITEMS arc4random arc4random_buf _dl_find_object _ZNSt18condition_variable4waitERSt11unique_lockISt5mutexE)
+foreach(symbol IN ITEMS arc4random arc4random_buf _dl_find_object dl_iterate_phdr _ZNSt18condition_variable4waitERSt11unique_lockISt5mutexE)
   target_link_options(varpulis_baseline INTERFACE LINKER:--wrap=${symbol})
 endforeach()
-# The plugins use none of these symbols.
 target_link_libraries(varpulis PRIVATE varpulis_baseline)
+
+# The executable contains its C++ runtime. The plugins and the C library load the system's.
+add_library(varpulis_baseline_runtime OBJECT ${PROJECT_SOURCE_DIR}/src/os/baseline/runtime.cpp)
+get_directory_property(plugins DIRECTORY clients BUILDSYSTEM_TARGETS)
+list(FILTER plugins INCLUDE REGEX "^varpulis_client_")
+foreach(plugin IN LISTS plugins)
+  target_link_libraries(${plugin} PRIVATE varpulis_baseline_runtime)
+endforeach()
 if(TARGET varpulis_c)
-  target_link_libraries(varpulis_c PRIVATE varpulis_baseline)
+  target_link_libraries(varpulis_c PRIVATE varpulis_baseline varpulis_baseline_runtime)
 endif()

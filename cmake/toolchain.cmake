@@ -1,7 +1,9 @@
 # Language level, warnings, sanitizers, linker and cache: everything that concerns all targets alike.
-set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
+# There are no modules, and scanning for them would preprocess every file twice.
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 # One set of objects serves the executable, libvarpulis.a, the tests and shared libraries that embed the engine.
 set(CMAKE_POSITION_INDEPENDENT_CODE ON)
@@ -14,6 +16,12 @@ option(VARPULIS_BENCHMARKS "Build the benchmarks" OFF)
 option(VARPULIS_FUZZERS "Build the libFuzzer targets (clang only; to run them, also set VARPULIS_SANITIZE)" OFF)
 option(VARPULIS_HEADERS "Compile every header alone: precompiled headers hide a missing include" OFF)
 set(VARPULIS_SANITIZE "" CACHE STRING "Sanitizers, as for -fsanitize=")
+
+# Cross compilers are Debian's, so the code keeps to the part of C++23 that GCC 12 has (docs/adr/0073-toolchain.md).
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16 AND NOT CMAKE_CROSSCOMPILING)
+  message(FATAL_ERROR "${CMAKE_CXX_COMPILER} is GCC ${CMAKE_CXX_COMPILER_VERSION}, but the build requires GCC 16. "
+                      "Hint: remove ${CMAKE_BINARY_DIR}, then use ./dev build or set CXX to a newer compiler")
+endif()
 
 if(VARPULIS_TARGET)
   include(${CMAKE_CURRENT_LIST_DIR}/cross/options.cmake)
@@ -33,6 +41,11 @@ if(VARPULIS_CCACHE)
 endif()
 # Object files do not depend on where the clone lies.
 add_compile_options(-ffile-prefix-map=${PROJECT_SOURCE_DIR}=.)
+
+# A libstdc++ that was configured for an old glibc, as conda-forge's is, would time its waits by the wall clock, which can jump.
+if(LINUX)
+  add_compile_definitions(_GLIBCXX_USE_PTHREAD_COND_CLOCKWAIT=1)
+endif()
 
 # Results are the same on every processor: ARM would fuse a * b + c, which rounds once instead of twice, and its char has no sign.
 if(NOT CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
@@ -54,6 +67,14 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   add_compile_options(-Wthread-safety -Werror=thread-safety)
   # Otherwise the compiler cache misses the precompiled header of every clone.
   add_compile_options("SHELL:-Xclang -fno-pch-timestamp")
+  # Debian's clang would take the distribution's libstdc++, and not the one with which the product is built.
+  if(PROJECT_IS_TOP_LEVEL AND LINUX AND NOT VARPULIS_TARGET)
+    execute_process(COMMAND g++ -print-libgcc-file-name OUTPUT_VARIABLE libgcc OUTPUT_STRIP_TRAILING_WHITESPACE COMMAND_ERROR_IS_FATAL ANY)
+    cmake_path(GET libgcc PARENT_PATH gcc_directory)
+    file(REAL_PATH ${gcc_directory} gcc_directory)
+    add_compile_options(--gcc-install-dir=${gcc_directory})
+    add_link_options(--gcc-install-dir=${gcc_directory} LINKER:-rpath,${gcc_directory})
+  endif()
 endif()
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   if(CMAKE_CXX_FLAGS MATCHES "-O[23]" OR CMAKE_BUILD_TYPE MATCHES "^Rel")

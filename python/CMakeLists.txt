@@ -1,9 +1,10 @@
 # The native files of the wheel. scikit-build-core runs this project; the engine comes from the preset `release`.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(varpulis_python LANGUAGES CXX)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
 cmake_path(GET PROJECT_SOURCE_DIR PARENT_PATH root)
 
-find_package(Python 3.11 REQUIRED COMPONENTS Interpreter Development.Module ${SKBUILD_SABI_COMPONENT})
+find_package(Python 3.15 REQUIRED COMPONENTS Interpreter Development.Module ${SKBUILD_SABI_COMPONENT})
 find_package(nanobind CONFIG REQUIRED)
 
 set(VARPULIS_BUILD "" CACHE PATH "A finished release build. Default: build the engine in build/release")
@@ -34,8 +35,8 @@ endif()
 set(library ${VARPULIS_BUILD}/apps/c_api/libvarpulis_c.so.1)
 
 include(${root}/cmake/hardening.cmake)
-nanobind_add_module(_native STABLE_ABI PROTECT_STACK NB_SUPPRESS_WARNINGS native.cpp)
-target_compile_features(_native PRIVATE cxx_std_20)
+nanobind_add_module(_native STABLE_ABI PROTECT_STACK NB_SUPPRESS_WARNINGS native.cpp ${root}/src/os/baseline/runtime.cpp)
+target_compile_features(_native PRIVATE cxx_std_23)
 target_include_directories(_native PRIVATE ${root}/include)
 target_link_libraries(_native PRIVATE ${library})
 set_target_properties(_native PROPERTIES INSTALL_RPATH $ORIGIN)

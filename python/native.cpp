@@ -60,12 +60,7 @@ varpulis_status without_gil(auto function, auto... arguments) {
   PyThreadState* const thread = PyEval_SaveThread();
   const varpulis_status status = function(arguments...);
   --active_calls;
-  try {
-    PyEval_RestoreThread(thread);
-  } catch (...) {
-    // At shutdown, Python before 3.14 unwinds a daemon thread here, which would abort. Later versions suspend it too.
-    for (;;) std::this_thread::sleep_for(std::chrono::hours(1));
-  }
+  PyEval_RestoreThread(thread);
   return status;
 }
 

@@ -16,7 +16,7 @@ from collections.abc import Iterator
 import changes
 
 OWN_PATH = "tools/formatting.py"
-CLANG_FORMAT = f"clang-format-{os.environ.get('VARPULIS_CLANG', '19')}"
+CLANG_FORMAT = f"clang-format-{os.environ.get('VARPULIS_CLANG', '22')}"
 REPLACEMENT = re.compile(r"<replacement offset='(\d+)' length='(\d+)'>(.*)</replacement>")
 FILES_AT_ONCE = 50  # to start clang-format takes four times as long as to format a file
 PASSES_MAX = 5

@@ -21,7 +21,8 @@ jobs:
       image: debian:12
       options: --init --privileged  # tests create network and mount namespaces
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
+      - run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates git
+      - uses: mamba-org/setup-micromamba@v2  # ./dev installs the compilers with it
       - uses: actions/checkout@v5
         with:
           fetch-depth: 0  # the gate reads earlier commits
@@ -51,6 +52,8 @@ jobs:
     timeout-minutes: 30
     container: debian:12
     steps:
+      - run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates
+      - uses: mamba-org/setup-micromamba@v2
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
@@ -103,10 +106,12 @@ jobs:
       - if: runner.os == 'macOS'
         uses: actions/setup-python@v6
         with:
-          python-version: "3.12"
+          python-version: "3.15"
       - if: runner.os == 'macOS'
-        name: Install the compiler
-        run: python3 -m pip install --target .cache/varpulis/cross/zig "$(grep -o 'ziglang==[0-9.]*' tools/dev/shared/cross.sh)"
+        name: Install the compiler and CMake
+        run: |
+          python3 -m pip install --target .cache/varpulis/cross/zig "$(grep -o 'ziglang==[0-9.]*' tools/dev/shared/cross.sh)"
+          python3 -m pip install 'cmake>=4.4'
       - name: Build the libraries
         run: |
           mkdir -p .cache/varpulis/cross

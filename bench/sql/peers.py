@@ -92,7 +92,7 @@ class Flink(Peer):
 
 class Trino(Peer):
     def __init__(self, scratch: pathlib.Path) -> None:
-        super().__init__([str(ROOT / "build/trino/java/bin/java"), "--add-modules=jdk.incubator.vector"], "build/trino/jars",
+        super().__init__(["java", "--add-modules=jdk.incubator.vector"], "build/trino/jars",
                          "tests/integration/trino/EmbeddedTrino.java", scratch)
 
     def load(self, csv: pathlib.Path, rows: int, keys: int) -> None:

@@ -3,9 +3,14 @@
 #   docker build -f deploy/docker/Dockerfile -t varpulis .
 # With --platform linux/arm64 the second command takes the packages for ARM. It runs none of their programs, and needs no emulator.
 ARG BASE=docker.io/library/debian:12-slim
+ARG MICROMAMBA=mambaorg/micromamba:2
+
+FROM ${MICROMAMBA} AS micromamba
 
 FROM ${BASE} AS compiler
-RUN apt-get update && apt-get install --yes --no-install-recommends ca-certificates nodejs npm python3
+RUN apt-get update && apt-get install --yes --no-install-recommends ca-certificates
+# ./dev installs the compilers with it.
+COPY --from=micromamba /bin/micromamba /usr/local/bin/
 WORKDIR /source
 COPY . .
 RUN rm -rf build/package && ./dev package

@@ -1,6 +1,6 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(embedding LANGUAGES CXX)
-set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_STANDARD 23)
 find_package(varpulis REQUIRED)
 add_executable(embedding main.cpp)
 target_link_libraries(embedding PRIVATE varpulis::varpulis)

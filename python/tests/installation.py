@@ -1,6 +1,6 @@
 """Installs the package as users do, in fresh virtual environments outside the checkout.
 
-usage: tests/integration/run.py installation.py OLDEST_PYTHON NEWEST_PYTHON [unittest options]
+usage: tests/integration/run.py installation.py [unittest options]
 """
 import http.server
 import json
@@ -24,7 +24,7 @@ BASELINE = ROOT / "build/baseline"
 OLD_GLIBC = BASELINE / "x86_64-conda-linux-gnu/sysroot/lib64"
 OLD_LOADER = OLD_GLIBC / "ld-linux-x86-64.so.2"
 OLD_CLIENTS = {"LD_LIBRARY_PATH": str(ROOT / "build/baseline-clients/lib")}
-OLDEST, NEWEST = sys.argv.pop(1), sys.argv.pop(1)
+PYTHON = os.path.realpath(sys.executable)  # outside the virtual environment, which rejects pip install --user
 
 
 class Installation(unittest.TestCase):
@@ -42,8 +42,8 @@ class Installation(unittest.TestCase):
     def pip(self, *requirements):
         self.call(self.python, "-m", "pip", "install", "--no-compile", *requirements)
 
-    def install(self, python, source):
-        self.call(python, "-m", "venv", "env")
+    def install(self, source):
+        self.call(PYTHON, "-m", "venv", "env")
         self.pip(source)
         version = self.call(self.python, "-c", "import varpulis; varpulis.explain('E030'); print(varpulis.__version__)")
         self.assertIn(version.strip(), self.call(self.python.with_name("varpulis"), "--version"))
@@ -52,21 +52,21 @@ class Installation(unittest.TestCase):
         example = re.search(r"```python\n(.*?)```", (ROOT / "README.md").read_text(), re.DOTALL)[1]
         self.assertRegex(self.call(self.python, "-c", example), r"2026-03-02 00:02:00\S* +22")
 
-    def wheel(self, abi):
-        wheel, = DIST.glob(f"*-{abi}-manylinux_2_34_*.whl")
+    def wheel(self):
+        wheel, = DIST.glob("*-cp315-abi3-manylinux_2_34_*.whl")
         with zipfile.ZipFile(wheel) as archive:
             files = [archive.extract(name, self.directory / "unpacked") for name in archive.namelist() if archive.read(name).startswith(b"\x7fELF")]
         self.call(sys.executable, ROOT / "tools/release/binaries.py", "linux", *files)
         return wheel
 
     def install_in_target(self):
-        self.call(NEWEST, "-m", "pip", "install", "--target", "target", self.wheel("abi3"))
+        self.call(PYTHON, "-m", "pip", "install", "--target", "target", self.wheel())
 
     def test_target_and_user_installations(self):
         self.install_in_target()
-        self.call(NEWEST, SMOKE, PYTHONPATH=str(self.directory / "target"))
-        for command in (("-m", "pip", "install", "--user", self.wheel("abi3")), (SMOKE,)):
-            self.call(NEWEST, *command, PYTHONUSERBASE=str(self.directory / "user"))
+        self.call(PYTHON, SMOKE, PYTHONPATH=str(self.directory / "target"))
+        for command in (("-m", "pip", "install", "--user", self.wheel()), (SMOKE,)):
+            self.call(PYTHON, *command, PYTHONUSERBASE=str(self.directory / "user"))
 
     def test_glibc_2_34_with_the_runtime_of_gcc_11(self):
         self.install_in_target()
@@ -74,7 +74,7 @@ class Installation(unittest.TestCase):
         self.call(ROOT / "build/wheel/tools/bin/patchelf", "--set-interpreter", OLD_LOADER, self.command)
         # The interpreter's own search path has newer versions.
         preloaded = ":".join(f"{BASELINE}/lib/{name}" for name in ("libgcc_s.so.1", "libstdc++.so.6", "libexpat.so.1", "libz.so.1"))
-        python, variables = (OLD_LOADER, "--preload", preloaded, NEWEST), libraries | {"PYTHONPATH": str(self.directory / "target")}
+        python, variables = (OLD_LOADER, "--preload", preloaded, PYTHON), libraries | {"PYTHONPATH": str(self.directory / "target")}
         loaded = self.call(*python, "-c", "import os, varpulis; print(os.confstr('CS_GNU_LIBC_VERSION'), open('/proc/self/maps').read())", **variables)
         self.assertEqual(set(re.findall(r"glibc \S+|libstdc\+\+\S+", loaded)), {"glibc 2.34", "libstdc++.so.6.0.29"})
         self.call(*python, SMOKE, **variables)
@@ -112,15 +112,15 @@ stream Orders = Order.from(Shop) .emit(id: id)"""
         done = subprocess.run([self.command, "run", "-e", rule, "events.jsonl"], cwd=self.directory, env=os.environ | OLD_CLIENTS, capture_output=True, text=True, check=False)
         self.assertIn('Protocol "file" not supported', done.stderr)
 
-    def test_wheel_on_the_oldest_python_and_with_pipx(self):
-        self.install(OLDEST, wheel := self.wheel("cp311"))
+    def test_wheel_with_pip_and_pipx(self):
+        self.install(wheel := self.wheel())
         self.pip("pipx")
         self.call(self.python, "-m", "pipx", "install", wheel, **{f"PIPX_{name}": str(self.directory / name) for name in ("HOME", "BIN_DIR", "MAN_DIR")})
         self.assertIn("E030", self.call(self.directory / "BIN_DIR/varpulis", "explain", "E030"))
         self.call(self.directory / "HOME/venvs/varpulis/bin/python", SMOKE)
 
-    def test_wheel_and_notebook_on_the_newest_python(self):
-        self.install(NEWEST, self.wheel("abi3"))
+    def test_wheel_and_notebook(self):
+        self.install(self.wheel())
         self.pip("pyarrow", "nbclient", "ipykernel")
         notebook = self.directory / "notebook.ipynb"
         notebook.write_bytes((ROOT / "examples/python/machine_temperature.ipynb").read_bytes())
@@ -132,14 +132,11 @@ stream Orders = Order.from(Shop) .emit(id: id)"""
             self.skipTest(f"the notebook passed only on generated data, because {data} lacks the NAB file")
         self.assertNotIn("GENERATED", str(outputs))
 
-    def test_git_url_on_the_oldest_python(self):
-        self.install(OLDEST, f"git+{ROOT.as_uri()}")
-
-    def test_git_url_on_the_newest_python(self):
-        self.install(NEWEST, f"git+{ROOT.as_uri()}")
+    def test_git_url(self):
+        self.install(f"git+{ROOT.as_uri()}")
 
     def test_sdist(self):
-        self.install(NEWEST, max(DIST.glob("*.tar.gz"), key=os.path.getmtime))
+        self.install(max(DIST.glob("*.tar.gz"), key=os.path.getmtime))
 
 
 if __name__ == "__main__":

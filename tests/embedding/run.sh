@@ -8,6 +8,7 @@ set -euo pipefail
 source=$1 build=$2 whole=${3:-}
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
+export LDFLAGS=-static-libstdc++  # the loader does not know the runtime of a compiler that ./dev has installed
 
 # quietly <command>...: what it says is of interest only when it fails.
 quietly() { "$@" >"$work/log" 2>&1 || { cat "$work/log"; echo "failed: $*"; exit 1; }; }

@@ -1,4 +1,5 @@
 """The programs of docs/reference/connectors do what their pages say, with real servers on other ports.   usage: connector_pages_test.py PROGRAM"""
+import importlib.util
 import json
 import os
 import pathlib
@@ -18,7 +19,7 @@ from database_servers import PostgreSql
 from databases import InFile, Postgres
 from kafka_broker import KafkaBroker, KafkaClient, KafkaReader
 from nats_server import Nats
-from notify_test import MailServer, interpreter
+from notify_test import MailServer
 from program import Live, Program, main
 from receiver import Receiver
 from redis_server import Redis
@@ -244,8 +245,8 @@ class Pages(Page):
         self.assertEqual([json.loads(line)["id"] for line in self.tell("console").splitlines()], [2])
 
     def test_email(self) -> None:
-        if interpreter() is None:
-            self.skipTest("python3-aiosmtpd is not installed")
+        if importlib.util.find_spec("aiosmtpd") is None:
+            self.skipTest("aiosmtpd is not installed")
         port = free_port()
         server = MailServer(port)
         self.addCleanup(server.close)

@@ -134,7 +134,7 @@ class Credentials(Program):
             os.chmod(self.path("credentials.yaml", text), 0o600)
             self.assertIn(why, self.run_program("run", "rules.vpl", "events.jsonl", "--credentials", "credentials.yaml", code=1).stderr)
 
-    @unittest.skipUnless(AESGCM, "needs python3-cryptography")
+    @unittest.skipUnless(AESGCM, "needs cryptography")
     def test_reads_what_others_have_encrypted(self) -> None:
         self.credentials(f"{self.url()}\ntoken: {sealed('geheim ü')}", head="require_encryption: true\n")
         done = self.run_program("run", "rules.vpl", "events.jsonl", "--credentials", "credentials.yaml", env={"VARPULIS_MASTER_KEY": KEY.hex()})
@@ -145,7 +145,7 @@ class Credentials(Program):
         self.assertIn("Bearer geheim", done.stdout)
         self.fails("the master key is wrong", {"VARPULIS_MASTER_KEY": "00" * 32})
 
-    @unittest.skipUnless(AESGCM, "needs python3-cryptography")
+    @unittest.skipUnless(AESGCM, "needs cryptography")
     def test_others_read_what_it_has_encrypted(self) -> None:
         key = {"VARPULIS_MASTER_KEY": KEY.hex()}
         text = ("# ours\nversion: 1\nprofiles:\n  plant:   # the broker\n    properties:\n      username: rules\n      password: it's  # never changes\n"

@@ -20,20 +20,9 @@ from server import free_port
 HOT = "stream Hot = Reading .where(value > 90)"
 
 
-def interpreter() -> str | None:
-    """A Python that has the mail server: that of the distribution, if this one has it not."""
-    if importlib.util.find_spec("aiosmtpd"):
-        return sys.executable
-    python = "/usr/bin/python3"
-    found = pathlib.Path(python).exists() and subprocess.run([python, "-c", "import aiosmtpd"], capture_output=True, check=False).returncode == 0
-    return python if found else None
-
-
 class MailServer:
     def __init__(self, port: int, *options: str) -> None:
-        python = interpreter()
-        assert python
-        self.process = subprocess.Popen([python, str(pathlib.Path(__file__).with_name("mail_server.py")), "--port", str(port), *options],
+        self.process = subprocess.Popen([sys.executable, str(pathlib.Path(__file__).with_name("mail_server.py")), "--port", str(port), *options],
                                         stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
         self.mails: queue.Queue[Row] = queue.Queue()
         assert self.process.stdout is not None
@@ -76,8 +65,8 @@ class Notify(HttpProgram):
 
     @contextlib.contextmanager
     def mail_server(self, *options: str) -> Iterator[MailServer]:
-        if interpreter() is None:
-            self.skipTest("python3-aiosmtpd is not installed")
+        if importlib.util.find_spec("aiosmtpd") is None:
+            self.skipTest("aiosmtpd is not installed")
         server = MailServer(self.port, *options)
         try:
             yield server

@@ -3,9 +3,6 @@ import importlib
 import importlib.util
 import json
 import os
-import pathlib
-import subprocess
-import sys
 import unittest
 from typing import Any
 
@@ -13,12 +10,8 @@ from api import Api
 from options import tries
 from program import Program, main
 
-DISTRIBUTION = "/usr/bin/python3"
 if importlib.util.find_spec("websocket"):
     websocket: Any = importlib.import_module("websocket")
-elif sys.executable != DISTRIBUTION and pathlib.Path(DISTRIBUTION).exists() and not subprocess.run(
-        [DISTRIBUTION, "-c", "import websocket"], capture_output=True, check=False).returncode:
-    os.execv(DISTRIBUTION, [DISTRIBUTION, *sys.argv])
 
 
 class Talk:
@@ -37,7 +30,7 @@ class Talk:
                 return dict(message)
 
 
-@unittest.skipUnless(importlib.util.find_spec("websocket"), "python3-websocket is not installed")
+@unittest.skipUnless(importlib.util.find_spec("websocket"), "websocket-client is not installed")
 class Sockets(Program):
     @tries("--workdir")
     def test_a_program_is_loaded_fed_and_heard(self) -> None:

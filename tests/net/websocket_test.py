@@ -2,28 +2,20 @@
 import http.client
 import importlib
 import importlib.util
-import os
-import pathlib
 import socket
 import struct
-import subprocess
-import sys
 import unittest
 from typing import Any
 
 from servers import Server, main
 
-DISTRIBUTION = "/usr/bin/python3"
 if importlib.util.find_spec("websocket"):
     websocket: Any = importlib.import_module("websocket")
-elif sys.executable != DISTRIBUTION and pathlib.Path(DISTRIBUTION).exists() and not subprocess.run(
-        [DISTRIBUTION, "-c", "import websocket"], capture_output=True, check=False).returncode:
-    os.execv(DISTRIBUTION, [DISTRIBUTION, *sys.argv])
 
 HANDSHAKE = {"Connection": "keep-alive, Upgrade", "Upgrade": "WebSocket", "Sec-WebSocket-Version": "13", "Sec-WebSocket-Key": "dGhlIHNhbXBsZSBub25jZQ=="}
 
 
-@unittest.skipUnless(importlib.util.find_spec("websocket"), "python3-websocket is not installed")
+@unittest.skipUnless(importlib.util.find_spec("websocket"), "websocket-client is not installed")
 class Sockets(unittest.TestCase):
     def connect(self, server: Server, path: str = "/talk", **options: object) -> Any:
         client = websocket.WebSocket(skip_utf8_validation=True)  # it takes its time for that

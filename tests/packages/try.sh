@@ -47,8 +47,12 @@ apt-get purge -y --auto-remove -o APT::AutoRemove::RecommendsImportant=false -o 
 files | diff /tmp/before - || { echo "these files have stayed"; exit 1; }
 echo "the program and the cluster: installed, used, removed without a trace"
 
-apt-get install -y --no-install-recommends ./libvarpulis-dev_*.deb g++ cmake ninja-build >/tmp/install.log 2>&1 || { cat /tmp/install.log; exit 1; }
-cmake -G Ninja -S embedding -B /tmp/example >/dev/null
+apt-get install -y --no-install-recommends ./libvarpulis-dev_*.deb g++ ninja-build >/tmp/install.log 2>&1 || { cat /tmp/install.log; exit 1; }
+# The static library needs the compiler that built it. The loader does not know that compiler's runtime.
+. tools/dev/shared/shell.sh
+. tools/dev/shared/toolchain.sh
+install_missing_tools build
+LDFLAGS=-static-libstdc++ cmake -G Ninja -S embedding -B /tmp/example >/dev/null
 cmake --build /tmp/example >/dev/null
 /tmp/example/embedding | grep -q '"unit": "B2", "over": 6.5'
 cc embedding/main.c -lvarpulis_c -o /tmp/example/c

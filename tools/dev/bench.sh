@@ -43,7 +43,7 @@ fi
 
 if [ "${1:-}" = kafka ]; then
   shift
-  require build clients test jdk
+  require build clients test java
   . tools/dev/shared/test_tools.sh
   kafka_server
   from_maven build/flink-sql/jars bench/sql/flink.xml
@@ -87,7 +87,7 @@ if [ "${1:-}" = sql ]; then
   . tools/dev/shared/test_tools.sh
   sql_engine
   if [[ " $* " != *" --no-peers "* ]]; then
-    require jdk
+    require java
     trino_engine
     from_maven build/flink-sql/jars bench/sql/flink.xml
   fi

@@ -46,6 +46,8 @@ make_packages_on() {
   local root cache=$roots/ccache-$1
   root=$(fresh_root "$1")
   say "building the packages on Debian $1"
+  trust_host_authorities "$root"
+  copy_micromamba "$root"
   mkdir -p "$root/varpulis" "$cache" build/package
   git ls-files -z --cached --others --exclude-standard | tar --null --ignore-failed-read -cf - -T - | tar -xf - -C "$root/varpulis"
   # They need no library, so that one build serves all distributions.
@@ -68,7 +70,10 @@ try_packages_on() {
   say "testing the packages on Debian $1"
   mkdir -p "$root/packages"
   cp build/package/*"deb$2"{_"$(dpkg --print-architecture)".deb,-"$(uname -m)".tar.gz} tests/packages/try{,_cluster}.sh "$root/packages/"
+  cp -r --parents .python-version tools/dev/shared "$root/packages/"
   cp -r examples/embedding "$root/packages/"
+  trust_host_authorities "$root"
+  copy_micromamba "$root"
   python3 -c 'import sqlite3, sys
 base = sqlite3.connect(sys.argv[1])
 base.execute("CREATE TABLE machines (name TEXT, hall TEXT)")

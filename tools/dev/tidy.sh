@@ -26,13 +26,13 @@ if ! git diff --quiet "$commit" -- python/native.cpp include/varpulis/varpulis_c
   wheel_tools
   module_headers=$PWD/include:$PWD/build/wheel/tools/nanobind/include:$("$python" -c 'import sysconfig; print(sysconfig.get_path("include"))')
 fi
-configure tidy "-DCMAKE_CXX_COMPILER=clang++-$clang_tidy" -DVARPULIS_ONNX_ROOT="$PWD/build/onnx"
+configure tidy -DVARPULIS_ONNX_ROOT="$PWD/build/onnx"
 # clang-tidy reads headers by itself, but for the precompiled ones.
 mapfile -t precompiled < <(ninja -C build/tidy -t targets all | sed -n 's/^\(.*\.pch\): .*/\1/p')
 # Newer versions of ccache make the path of the header relative, and clang-tidy would then include it a second time.
 CCACHE_DISABLE=1 nice ninja -C build/tidy -j "$jobs" --quiet "${precompiled[@]}" >&2 || fail "the precompiled headers cannot be built"
 [ -z "${module_headers:-}" ] || export CPLUS_INCLUDE_PATH=$module_headers
-PYTHONPATH=$PWD/build/python nice "$python" tools/new_code.py "$commit" build/tidy "clang-tidy-$clang_tidy" --jobs "$jobs" "$@"
+PYTHONPATH=$PWD/build/python nice "$python" tools/new_code.py "$commit" build/tidy "clang-tidy-$clang" --jobs "$jobs" "$@"
 if $is_marking; then
   git rev-parse HEAD >$marker
   say "commit $marker, so that later runs start here"

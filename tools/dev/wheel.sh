@@ -1,9 +1,9 @@
-# usage: ./dev wheel [--sdist | --arm | --cross [TARGET...] | --wine | PYTHON...]
-# build manylinux wheels from the release build into build/wheel/dist, for the system's Python and later ones, or for the given ones; --sdist: the source archive; --arm, --cross: for Linux on ARM, or Windows and macOS, into build/wheel/cross; --wine: build and test the Windows wheel
-[[ ${1:-} != -* || $1 =~ ^--(sdist|arm|cross|wine)$ ]] || fail "unknown option '$1'. Hint: wheel accepts --sdist, --arm, --cross, --wine, or Python interpreters"
+# usage: ./dev wheel [--sdist | --arm | --cross [TARGET...] | --wine]
+# build the manylinux wheel from the release build into build/wheel/dist; --sdist: the source archive; --arm, --cross: for Linux on ARM, or Windows and macOS, into build/wheel/cross; --wine: build and test the Windows wheel
+[[ ${1:-} =~ ^(|--sdist|--arm|--cross|--wine)$ ]] || fail "unknown option '$1'. Hint: wheel accepts --sdist, --arm, --cross and --wine"
 exec </dev/null
 . tools/dev/shared/wheel.sh
-require wheel
+require build wheel
 
 if [ "${1:-}" = --sdist ]; then
   wheel_tools
@@ -18,22 +18,8 @@ case ${1:-} in
   --wine) for_cross_targets cross_wheel windows; try_windows_wheel; exit ;;
 esac
 
-interpreters=("$@")
-if [ $# = 0 ]; then
-  interpreters=("$python")
-  if [[ $("$python" --version) == "Python 3.11."* ]]; then
-    if command -v micromamba >/dev/null; then
-      interpreters+=("$(python_of_version 3.12)")
-    else
-      say "note: building only for Python 3.11. Hint: for the abi3 wheel, install micromamba or pass the path of a later Python"
-    fi
-  fi
-fi
-
 [ -n "${VARPULIS_RELEASE_BUILD:-}" ] || ./dev console --build
 rm -f build/wheel/dist/*.whl
-for interpreter in "${interpreters[@]}"; do
-  plain_wheel "$interpreter"
-  manylinux_wheel build/wheel/plain/*.whl build/wheel/dist
-done
+plain_wheel
+manylinux_wheel build/wheel/plain/*.whl build/wheel/dist
 ls build/wheel/dist/*.whl

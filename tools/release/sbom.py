@@ -8,6 +8,7 @@ import re
 import sys
 import uuid
 
+import compiler
 import components
 import used_files
 from components import Component, Json
@@ -16,8 +17,8 @@ from dpkg import Package, System
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 # What comes with the compiler. Programs need not carry these notices, so they are not in cmake/contained.txt.
 OF_THE_COMPILER = {
-    "libstdc++-*-dev*": "GPL-3.0-or-later WITH GCC-exception-3.1",
-    "libgcc-*-dev*": "GPL-3.0-or-later WITH GCC-exception-3.1",
+    "libstdc++-*-dev*": compiler.LICENSE,
+    "libgcc-*-dev*": compiler.LICENSE,
     "libc6-dev*": "LGPL-2.1-or-later",
     "linux-libc-dev*": "GPL-2.0-only WITH Linux-syscall-note",
 }
@@ -33,6 +34,7 @@ class Bill:
         self.build = build.resolve()
         self.systems = [System(root) for root in (sysroot, pathlib.Path("/")) if root]
         self.declared = declared()
+        self.compiler = compiler.Compiler("g++")
         self.components: dict[str, Component] = {}
         self.needs: dict[str, set[str]] = {}  # by purl, or by the name of a file of ours
         self.missing: dict[str, str] = {}  # a complaint for each third party
@@ -52,7 +54,10 @@ class Bill:
 
     def add_contained(self, user: str, files: set[pathlib.Path], but_of: set[str]) -> None:
         """Files of the source packages `but_of` need not be declared."""
-        for package, file in {self.owner(file): file for file in sorted(files)}.items():
+        unpackaged = {file for file in files if not any(system.owner(file) for system in self.systems)}
+        if of_compiler := {file for file in unpackaged if self.compiler.owns(file)}:
+            self.add(user, self.compiler.component)
+        for package, file in {self.owner(file): file for file in sorted(files - of_compiler)}.items():
             if package is None:
                 continue
             licence = next((text for pattern, text in self.declared.items() if fnmatch.fnmatchcase(package.name, pattern)), None)

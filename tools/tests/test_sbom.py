@@ -32,13 +32,13 @@ class InFolder(unittest.TestCase):
         (self.folder / name).parent.mkdir(parents=True, exist_ok=True)
         (self.folder / name).write_text(text, encoding="utf-8")
 
-    def tool(self, name: str, *arguments: str) -> "subprocess.CompletedProcess[str]":
+    def tool(self, name: str, *arguments: str) -> subprocess.CompletedProcess[str]:
         return subprocess.run([sys.executable, TOOLS / name, *arguments], cwd=self.folder, capture_output=True, text=True, check=False)
 
 
 @unittest.skipUnless(pathlib.Path("/var/lib/dpkg/status").exists() and (LIBRARIES / "libgtest.a").exists(), "it takes the packages of ./dev setup")
 class Bill(InFolder):
-    def bill_of(self, source: str, options: str) -> "subprocess.CompletedProcess[str]":
+    def bill_of(self, source: str, options: str) -> subprocess.CompletedProcess[str]:
         self.write("build/main.cpp", source)
         self.write("build/build.ninja", NINJA.format(options=options))
         self.write("build/CMakeCache.txt", "CMAKE_PROJECT_VERSION:STATIC=1.2.3\n")
@@ -46,7 +46,7 @@ class Bill(InFolder):
         subprocess.run(["ninja", "-C", self.folder / "build"], capture_output=True, check=True)
         return self.tool("sbom.py", "build", "bill.json", "--console", "console", "--engines", "engines")
 
-    def components(self, done: "subprocess.CompletedProcess[str]") -> dict[str, Any]:
+    def components(self, done: subprocess.CompletedProcess[str]) -> dict[str, Any]:
         self.assertEqual(done.returncode, 0, done.stderr)
         return {each["name"]: each for each in json.loads((self.folder / "bill.json").read_text(encoding="utf-8"))["components"]}
 
@@ -60,6 +60,12 @@ class Bill(InFolder):
         self.assertEqual(found["zlib1g-dev"]["licenses"], [{"expression": "Zlib"}])
         self.assertIn("Mark Adler", found["zlib1g-dev"]["evidence"]["copyright"][0]["text"])
         self.assertEqual(found["@mdi/js"]["purl"], "pkg:npm/%40mdi/js@7.4.47")
+
+    def test_names_the_compiler_whose_runtime_is_linked(self) -> None:
+        found = self.components(self.bill_of("#include <string>\nint main() { return std::stoi(\"0\"); }\n", "-static-libstdc++ -static-libgcc"))
+        version = subprocess.check_output(["g++", "-dumpfullversion"], text=True).strip()
+        runtimes = [each["version"] for each in found.values() if "GCC-exception" in each["licenses"][0].get("expression", "")]
+        self.assertTrue(runtimes and all(version in each for each in runtimes), runtimes)
 
     def test_an_archive_that_is_not_declared_is_an_error(self) -> None:
         source = "namespace testing { void InitGoogleTest(); }\nint main() { testing::InitGoogleTest(); }\n"

@@ -1,6 +1,6 @@
 # Builds the third-party libraries of one target into its prefix, from the sources that tools/dev/shared/cross.sh unpacks.
 # Only the parts that the product uses are compiled, without the libraries' own configuration checks.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(varpulis_libraries LANGUAGES C CXX)
 
 set(sources ${VARPULIS_CROSS_CACHE}/sources)

@@ -59,7 +59,7 @@ void Deliveries::pass_on(const std::string& program) {
   const auto found = queues_.find(program);
   if (found == queues_.end() || found->second.sent > 0 || found->second.waiting.empty()) return;
   Queue& queue = found->second;
-  for (std::size_t bytes = 0; Waiting & each : queue.waiting) {
+  for (std::size_t bytes = 0; Waiting& each : queue.waiting) {
     if (bytes += each.request.size(); bytes > call_bytes_max && !call.requests.empty()) break;
     call.requests.push_back(std::move(each.request));
     call.deliveries.push_back(each.delivery);

@@ -1,3 +1,5 @@
+#include <bit>
+
 #include <zlib.h>
 
 #include "codec/bad_record.h"
@@ -161,7 +163,7 @@ class ContainerRows final : public schema::RowSource {
     const bool has_checksum = codec_ == codec::BlockCodec::snappy;
     schema::Cursor from(block_);
     const std::string_view packed = from.bytes(block_.size() - (has_checksum ? sizeof(std::uint32_t) : 0));
-    const std::uint32_t checksum = has_checksum ? __builtin_bswap32(from.fixed<std::uint32_t>()) : 0;
+    const std::uint32_t checksum = has_checksum ? std::byteswap(from.fixed<std::uint32_t>()) : 0;
     Result<std::string> plain = codec::decompress_block(codec_, packed, container_block_bytes_max);
     if (!plain) return std::move(plain).error();
     block_ = std::move(*plain);

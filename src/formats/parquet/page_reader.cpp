@@ -1,5 +1,7 @@
 #include "formats/parquet/page_reader.h"
 
+#include <bit>
+
 #include <zlib.h>
 
 #include "formats/shared/compression/block_compression.h"
@@ -11,8 +13,8 @@ namespace {
 /// Hadoop puts both sizes, big-endian, before each block.
 bool decompress_hadoop_lz4(ByteCursor in, std::span<char> out) {
   while (!out.empty()) {
-    const std::size_t size = __builtin_bswap32(in.fixed(4));
-    const std::string_view block = in.take(__builtin_bswap32(in.fixed(4)));
+    const std::size_t size = std::byteswap(in.fixed(4));
+    const std::string_view block = in.take(std::byteswap(in.fixed(4)));
     if (!in.ok() || size > out.size() || !codec::decompress_block(codec::BlockCodec::lz4_block, block, out.first(size)))
       return false;
     out = out.subspan(size);

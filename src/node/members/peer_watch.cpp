@@ -19,7 +19,7 @@ std::optional<CoordinatorView> peer_in_raft_metrics(const std::string& json) {
   const std::string reason(text_member(*body, "reason"));
   return CoordinatorView{.role = static_cast<CoordinatorView::Role>(state - raft_states.begin()),
                          .trouble = truth_member(*body, "healthy") ? ""
-                                    : !reason.empty()              ? reason + ". Hint: see its log"
+                                    : !reason.empty() ? reason + ". Hint: see its log"
                                                       : "unhealthy because of etcd, the leader lease, or its replica "
                                                         "of the alerts and audit log. Hint: see the coordinator's log"};
 }

@@ -2,6 +2,7 @@
 // cmake/baseline.cmake makes the linker redirect their callers here.
 #include <algorithm>
 #include <condition_variable>
+#include <cstddef>
 #include <cstdint>
 #include <cstdlib>
 #include <mutex>
@@ -44,12 +45,18 @@ Segment find_segment(const void* address) {
 }
 
 // dl_iterate_phdr() takes a lock, which stays locked in a snapshot process if another thread held it at the fork.
-// These two avoid it: always with a newer glibc, and otherwise for our own frames.
+// These three avoid it: always with a newer glibc, and otherwise for our own frames.
 constinit decltype(&::_dl_find_object) system_find_object = nullptr;
 constinit Segment own_code;
+constinit dl_phdr_info own_object{};  // the executable, which the loader lists first
 
 [[gnu::constructor]] void prepare_unwinding() {
   own_code = find_segment(reinterpret_cast<void*>(&find_segment));
+  const auto keep_first = [](dl_phdr_info* object, std::size_t /*size*/, void* /*data*/) {
+    own_object = *object;
+    return 1;
+  };
+  ::dl_iterate_phdr(keep_first, nullptr);
   system_find_object =
       reinterpret_cast<decltype(system_find_object)>(::dlvsym(RTLD_DEFAULT, "_dl_find_object", "GLIBC_2.35"));
   ::dlerror();  // clears the error
@@ -70,6 +77,16 @@ int __wrap__dl_find_object(void* address, dl_find_object* result) {
              .dlfo_map_end = reinterpret_cast<void*>(segment.begin + segment.size),
              .dlfo_eh_frame = reinterpret_cast<void*>(segment.unwind_table)};
   return 0;
+}
+
+using ObjectVisitor = int (*)(dl_phdr_info*, std::size_t, void*);
+int __real_dl_iterate_phdr(ObjectVisitor visit, void* data);
+
+/// For a libgcc that was built without _dl_find_object(). The executable may be visited twice, which a search allows.
+int __wrap_dl_iterate_phdr(ObjectVisitor visit, void* data) {
+  // With this size libgcc does not use its cache, which only the loader's lock guards.
+  const int found = own_object.dlpi_phnum > 0 ? visit(&own_object, offsetof(dl_phdr_info, dlpi_adds), data) : 0;
+  return found != 0 ? found : __real_dl_iterate_phdr(visit, data);
 }
 
 /// For Expat. Like glibc's, it reads the kernel's generator at each call, and aborts if it cannot.

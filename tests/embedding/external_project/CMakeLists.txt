@@ -1,5 +1,5 @@
 # The example, with the library as a project of its own that is built and installed before it.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(outer LANGUAGES NONE)
 include(ExternalProject)
 set(prefix ${PROJECT_BINARY_DIR}/prefix)

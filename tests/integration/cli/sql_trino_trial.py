@@ -30,7 +30,7 @@ class Trino:
     def execute(self, sql):
         if self.process is None:
             # The queries are too short to repay the optimizing compiler.
-            command = [TRINO / "java/bin/java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xms2g", "-Xmx2g", "-XX:ReservedCodeCacheSize=256m",
+            command = ["java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xms2g", "-Xmx2g", "-XX:ReservedCodeCacheSize=256m",
                        "--add-modules=jdk.incubator.vector", "-cp", TRINO / "jars/*", ROOT / "tests/integration/trino/EmbeddedTrino.java"]
             with (TRINO / "log").open("w") as log:
                 self.process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=log, text=True)

@@ -331,7 +331,7 @@ class Tenants(Program):
         # Less a second's worth at the start. With the whole limit on each machine it would be 2.5 s.
         self.assertGreater(seconds_since(begun), 4.5)
 
-    @unittest.skipUnless(importlib.util.find_spec("websocket"), "python3-websocket is not installed")
+    @unittest.skipUnless(importlib.util.find_spec("websocket"), "websocket-client is not installed")
     def test_a_socket_at_any_machine_hears_its_own_tenant(self) -> None:
         cluster = Cluster(self, survives=False, key="secret")
         tenant = Tenant(cluster, "other")

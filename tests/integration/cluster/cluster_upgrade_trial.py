@@ -43,7 +43,7 @@ from waiting import wait_until
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 FIRST_CLUSTER, PLAINTEXT_RELEASE, SHUFFLE_RELEASE = "23becbde", "11c6489b", "83bb4f1d"
 # Unoptimized, to shorten the build. A timestamp in the precompiled header would defeat the compiler cache.
-FAST_BUILD = [f"-DCMAKE_CXX_COMPILER=clang++-{os.environ.get('VARPULIS_CLANG', '19')}", "-DCMAKE_CXX_FLAGS=-O0 -w -Xclang -fno-pch-timestamp",
+FAST_BUILD = [f"-DCMAKE_CXX_COMPILER=clang++-{os.environ.get('VARPULIS_CLANG', '22')}", "-DCMAKE_CXX_FLAGS=-O0 -w -Xclang -fno-pch-timestamp",
               "-DVARPULIS_WERROR=OFF", "-DVARPULIS_TESTS=OFF"]
 
 

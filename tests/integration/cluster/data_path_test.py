@@ -122,7 +122,7 @@ class WithoutLeader(DataPath):
         self.assertEqual((send(owner).status, served(cluster)), (200, 1))
         self.assertIn("four times --heartbeat-interval", self.run_program("coordinator", "--port", "0", "--snapshot-ttl", "1s", code=1).stderr)
 
-    @unittest.skipUnless(importlib.util.find_spec("websocket"), "python3-websocket is not installed")
+    @unittest.skipUnless(importlib.util.find_spec("websocket"), "websocket-client is not installed")
     def test_a_websocket_needs_the_leader_only_for_control_messages(self) -> None:
         os.mkdir(self.path("files"))
         self.path("files/second.vpl", "stream Second = T .emit(v: v)")
@@ -164,7 +164,7 @@ class Routing(DataPath):
         with producers([owner, other], {}):
             cluster.command("move", "rules", "--to", target.url, "--to-key", KEY)
 
-    @unittest.skipUnless(importlib.util.find_spec("websocket"), "python3-websocket is not installed")
+    @unittest.skipUnless(importlib.util.find_spec("websocket"), "websocket-client is not installed")
     def test_websocket_events_go_to_the_leader_while_a_pipeline_leaves(self) -> None:
         cluster, owner, _ = self.cluster()
         talk = Talk(self, owner, f"?api_key={KEY}")

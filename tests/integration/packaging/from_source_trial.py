@@ -12,15 +12,16 @@ TRUSTED = "/etc/ssl/certs/ca-certificates.crt"
 class FromSource(Program):
     def setUp(self) -> None:
         super().setUp()
-        if not shutil.which("buildah") or os.geteuid() != 0:
-            self.skipTest("it takes buildah and root")
+        if not shutil.which("buildah") or not shutil.which("micromamba") or os.geteuid() != 0:
+            self.skipTest("it takes buildah, micromamba and root")
 
     def base_that_trusts_the_same(self) -> str:
         """npm and Go are to reach their registries wherever this machine does, also behind a proxy with an authority of its own."""
         make_base()
         container, name = buildah("from", "--pull-never", BASE), f"{BASE}-trusting"
         buildah("copy", container, TRUSTED, "/trusted.crt")
-        buildah("config", "--env", "SSL_CERT_FILE=/trusted.crt", "--env", "NODE_EXTRA_CA_CERTS=/trusted.crt", "--env", "CCACHE_DIR=/ccache", container)
+        buildah("copy", container, shutil.which("micromamba"), "/usr/bin/micromamba")
+        buildah("config", "--env", "SSL_CERT_FILE=/trusted.crt", "--env", "NODE_EXTRA_CA_CERTS=/trusted.crt", "--env", "PIP_CERT=/trusted.crt", "--env", "CCACHE_DIR=/ccache", container)
         buildah("commit", "--rm", container, name)
         self.addCleanup(buildah, "rmi", "--prune")
         self.addCleanup(buildah, "rmi", name)

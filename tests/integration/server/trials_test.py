@@ -246,7 +246,7 @@ class Editor:
         return list(told["diagnostics"])
 
 
-@unittest.skipUnless(importlib.util.find_spec("websocket"), "python3-websocket is not installed")
+@unittest.skipUnless(importlib.util.find_spec("websocket"), "websocket-client is not installed")
 class Editors(Served):
     def editor(self, key: str = "") -> Editor:
         return Editor(self, self.api.url, key or self.reader)
@@ -300,7 +300,7 @@ class Editors(Served):
 
 
 class InACluster(Program):
-    @unittest.skipUnless(importlib.util.find_spec("websocket"), "python3-websocket is not installed")
+    @unittest.skipUnless(importlib.util.find_spec("websocket"), "websocket-client is not installed")
     def test_every_machine_answers(self) -> None:
         cluster = Cluster(self, survives=False, key="secret")
         program = cluster.deploy(COUNTS)

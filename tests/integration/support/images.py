@@ -36,8 +36,8 @@ def make_base() -> None:
 def build(name: str, *options: str, base: str = BASE) -> None:
     make_base()
     # Only Docker's format has a health check.
-    buildah("bud", "--isolation", "chroot", "--format", "docker", "--layers", "--pull-never", "--build-arg", f"BASE={base}", "--file", "deploy/docker/Dockerfile",
-            "--tag", name, *options, ".")
+    buildah("bud", "--isolation", "chroot", "--format", "docker", "--layers", "--pull-never", "--build-arg", f"BASE={base}", "--build-arg", f"MICROMAMBA={base}",
+            "--file", "deploy/docker/Dockerfile", "--tag", name, *options, ".")
 
 
 class Image:
@@ -49,7 +49,7 @@ class Image:
         self.root = pathlib.Path(buildah("mount", self.container))
         self.config: dict[str, Any] = json.loads(buildah("inspect", "--type", "image", name))["Docker"]["config"]
 
-    def as_older(self) -> "Image":
+    def as_older(self) -> Image:
         """The same program, but for the number of its release."""
         program = self.root / "usr/bin/varpulis"
         release = subprocess.check_output([program, "--version"]).split()[1]

@@ -23,6 +23,7 @@ for_cross_targets() {
 cross_archive() { "$python" tools/release/archive.py "$1" "build/$1" build/package ${SOURCE_DATE_EPOCH:+--time "$SOURCE_DATE_EPOCH"}; }
 
 # cross_wheel <preset>: an abi3 wheel in build/wheel/cross, compiled against conda-forge's Python for that platform.
+# The stable ABI of 3.14 also serves later versions, and that interpreter is available for all four platforms.
 cross_wheel() {
   local tag platform toolchain=cross/$1
   case $1 in
@@ -32,10 +33,10 @@ cross_wheel() {
     macos-x86_64) tag=macosx_13_0_x86_64 platform=(osx-64 --no-deps) ;;
   esac
   wheel_tools
-  from_conda "build/wheel/python-$1" python=3.12 --platform "${platform[@]}"
+  from_conda "build/wheel/python-$1" python=3.14 --platform "${platform[@]}"
   rm -f build/wheel/cross/*-"$tag".whl
   with_wheel_tools "$python" -m build --wheel --no-isolation --skip-dependency-check --outdir build/wheel/cross \
-    -Cbuild-dir="build/wheel/$1" -Cwheel.tags="cp312-abi3-$tag" -Ccmake.source-dir=python/cross -Ccmake.toolchain-file="$PWD/cmake/$toolchain.cmake"
+    -Cbuild-dir="build/wheel/$1" -Cwheel.tags="cp314-abi3-$tag" -Ccmake.source-dir=python/cross -Ccmake.toolchain-file="$PWD/cmake/$toolchain.cmake"
   ls build/wheel/cross/*-"$tag".whl
 }
 
@@ -61,7 +62,7 @@ try_windows_wheel() (
   # Pipes, because Python under Wine rejects some other kinds of standard streams.
   : | {
     wine build/wheel/python-windows/python.exe -m venv build/wheel/wine &&
-      wine build/wheel/wine/Scripts/python.exe -m pip install --quiet --no-index --disable-pip-version-check build/wheel/cross/*-win_amd64.whl &&
+      wine build/wheel/wine/Scripts/python.exe -m pip install --quiet --no-index --ignore-requires-python --disable-pip-version-check build/wheel/cross/*-win_amd64.whl &&
       wine build/wheel/wine/Scripts/python.exe python/tests/smoke.py -v
   } 2>&1 | cat
 )

@@ -1,9 +1,9 @@
 # The nats-server and the etcd of a cluster, for tests and for the package varpulis-cluster. Sourced by commands. Distributions have
 # versions that are too old, and a Go that is too old to build newer ones (docs/adr/0018-journals-in-jetstream.md).
 
-nats_version=v2.15.3
-etcd_version=v3.6.17
-engines_go_version=go1.26.11  # the `toolchain` of nats-server's go.mod
+nats_version=v2.15.4
+etcd_version=v3.6.18  # 3.7 would change the directories of running clusters
+engines_go_version=go1.27.5
 
 # go_toolchain: fetches the Go of engines_go_version into GOMODCACHE, as a module that any Go can fetch and verify; prints its folder.
 go_toolchain() {

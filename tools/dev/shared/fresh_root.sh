@@ -47,6 +47,12 @@ trust_host_authorities() {
   in_root "$1" update-ca-certificates >"$roots/certificates.log"
 }
 
+# copy_micromamba <folder>: lets ./dev install its compilers there (toolchain.sh).
+copy_micromamba() {
+  command -v micromamba >/dev/null || fail "micromamba is not installed, and the test system needs it for GCC. Hint: install micromamba"
+  install "$(command -v micromamba)" "$1/usr/local/bin/"
+}
+
 # in_root <folder> <command>...: runs it there as root. Mounts are in a name space of their own and go with the command.
 in_root() {
   local root=$1

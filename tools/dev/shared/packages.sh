@@ -1,12 +1,13 @@
 # The distribution packages that the project needs, in sets, so that a first look does not wait for compilers it will not
-# use. The names hold for Debian 12, Debian 13 and Ubuntu 24.04.
+# use. The names hold for Debian 12, Debian 13 and Ubuntu 24.04. toolchain.sh adds the compilers and interpreters.
 
 # Those that the build entries of the plugins name.
 plugin_packages() { sed -n "s/^# packages $1: //p" clients/CMakeLists.txt; }
 
 packages_of() {
   case $1 in
-    demo) echo g++ cmake ninja-build ccache mold pkg-config libfmt-dev nlohmann-json3-dev libxxhash-dev libre2-dev \
+    # The distribution's g++ brings the binary utilities and the headers of the C library.
+    demo) echo g++ ninja-build ccache mold pkg-config libfmt-dev nlohmann-json3-dev libxxhash-dev libre2-dev \
       libsnappy-dev liblz4-dev libbrotli-dev libminizip-dev libflatbuffers-dev libisal-dev \
       zlib1g-dev libzstd-dev libexpat1-dev libyaml-cpp-dev libyaml-dev libtomlplusplus-dev ;;
     # The whole program also needs what connects it.
@@ -14,31 +15,26 @@ packages_of() {
     # Clients of other systems, built if they are there (docs/adr/0009-clients-as-loadable-parts.md).
     clients) plugin_packages clients ;;
     # What connectors talk to.
-    services) echo python3 "$(plugin_packages services)" mosquitto mosquitto-clients openssl ;;
+    services) echo "$(plugin_packages services)" mosquitto mosquitto-clients openssl ;;
     gtest) echo libgtest-dev libgmock-dev ;;
     test)
-      echo "$(packages_of services)" "$(packages_of gtest)" git curl jq iproute2 python3-aiosmtpd python3-websocket python3-yaml python3-cryptography \
-        python3-pip prometheus prometheus-alertmanager neovim libevtx-dev libfaketime mount nftables systemd tzdata util-linux
+      echo "$(packages_of services)" "$(packages_of gtest)" git curl jq iproute2 \
+        prometheus prometheus-alertmanager neovim libevtx-dev libfaketime mount nftables systemd tzdata util-linux
       # A machine has one log daemon: apt would remove the one that is there.
       if ! dpkg-query -W -f '${db:Status-Status} ${Provides}\n' 2>/dev/null | grep -q '^installed .*system-log-daemon'; then echo syslog-ng-core; fi
       packages_of browser ;;
     # It looks at the pages that we write. Ubuntu has no package of it.
     browser) if grep -qs '^ID=debian' /etc/os-release; then echo chromium; fi ;;
-    # Tools that are often installed by other means.
-    node) command -v npm >/dev/null || echo nodejs npm ;;
-    java) command -v mvn >/dev/null || echo default-jre-headless maven ;;
-    jdk) command -v javac >/dev/null || echo default-jdk-headless ;;
+    node | java | wheel | docs) ;;
     go) command -v go >/dev/null || echo golang-go ca-certificates ;;  # any Go can fetch the one that builds nats-server and etcd
     trials) echo iproute2 nftables ;;  # networks between the machines of a cluster, and their faults
     images) echo buildah curl git mosquitto prometheus qemu-user-static "$(packages_of browser)" ;;
-    lint) echo git python3 "clang-format-$clang" ;;
-    wheel) echo python3 python3-dev python3-pip python3-venv ;;
-    docs) echo python3 python3-pip ;;
+    lint) echo git "clang-format-$clang" ;;
     screenshots) echo pngquant "$(packages_of browser)" ;;
-    package) echo dpkg-dev file python3 ;;
-    release) echo git openssl python3 ;;
-    arm) echo g++-aarch64-linux-gnu qemu-user python3 ;;  # its libraries are not installed: sysroot.sh
-    cross) echo dpkg-dev make perl python3 python3-pip python3-six tcl tzdata unicode-data ;;  # to prepare the sources in cross.sh
+    package) echo dpkg-dev file ;;
+    release) echo git openssl ;;
+    arm) echo g++-aarch64-linux-gnu qemu-user ;;  # its libraries are not installed: sysroot.sh
+    cross) echo dpkg-dev make perl tcl tzdata unicode-data ;;  # to prepare the sources in cross.sh
     mingw) echo g++-mingw-w64-x86-64-posix clang-22 lld-22 ;;
     wine) echo wine wine64 ;;
     libcxx) echo clang-22 libc++-22-dev libc++abi-22-dev ;;
@@ -46,7 +42,7 @@ packages_of() {
     bench) echo libbenchmark-dev libsimdjson-dev ;;
     compare) echo git valgrind ;;
     clang) echo "clang-$clang" "lld-$clang" "libclang-rt-$clang-dev" "llvm-$clang" ;;
-    tidy) echo git python3 python3-pip "clang-$clang_tidy" "clang-tidy-$clang_tidy" ;;
+    tidy) echo git "clang-$clang" "clang-tidy-$clang" ;;
     next) echo build-essential libcli11-dev robin-map-dev libmsgpack-cxx-dev ;;  # of work under way
     *) fail "unknown package set '$1'" ;;
   esac
@@ -101,6 +97,6 @@ peer_engines() {
     say "Maven could not fetch $engine: $without"
     return
   done
-  javac -proc:none -d "$folder/classes" -cp "$folder/esper/*:$folder/siddhi/*:$folder/flink/*" bench/peers/java/*.java bench/peers/queries/*.java ||
+  javac --release 25 -proc:none -d "$folder/classes" -cp "$folder/esper/*:$folder/siddhi/*:$folder/flink/*" bench/peers/java/*.java bench/peers/queries/*.java ||
     fail "could not compile the benchmark drivers for the other engines"
 }

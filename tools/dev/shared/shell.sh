@@ -1,14 +1,13 @@
 # What the commands share: settings, messages, packages and builds. Sourced by ./dev from the root of the clone.
 
-clang=${VARPULIS_CLANG:-19}
-# Version 22 skips system headers, where earlier versions spend most of their time.
-clang_tidy=${VARPULIS_CLANG:-22}
+clang=${VARPULIS_CLANG:-22}
 jobs=${VARPULIS_JOBS:-$(bash tools/dev/shared/jobs.sh)}
 # What build, run, scn and others use. `ci` shares its objects with ./dev test; `dev` recompiles faster and has all assertions.
 preset=${VARPULIS_PRESET:-ci}
-# Another python3 on the PATH would not see the modules that the distribution's packages install.
+# `require` fills these two directories (toolchain.sh).
+tool_cache=${XDG_CACHE_HOME:-$HOME/.cache}/varpulis/toolchain
+[[ $PATH == "$PWD/build/venv/bin:"* ]] || PATH=$PWD/build/venv/bin:$tool_cache/bin:$PATH
 python=python3
-! command -v dpkg-query >/dev/null || python=/usr/bin/python3
 # Many container images set it. Test tools are installed without bytecode, and each test would compile them again.
 unset PYTHONDONTWRITEBYTECODE
 
@@ -18,10 +17,12 @@ fail() { printf 'error: %s\n' "$*" >&2; exit 1; }
 # Releases are built there, and its builds also run on older systems (cmake/baseline.cmake).
 is_debian_12() { grep -qsx VERSION_CODENAME=bookworm /etc/os-release; }
 
-# require <set>...: installs what is missing from these sets of packages (packages.sh).
+# require <set>...: installs what is missing from these sets of packages (packages.sh), and the compilers and interpreters for them.
 require() {
   . tools/dev/shared/packages.sh
+  . tools/dev/shared/toolchain.sh
   install_missing "$@"
+  install_missing_tools "$@"
 }
 
 # The build directory of a preset.
@@ -31,7 +32,7 @@ directory() { if [ "$1" = ci ]; then echo build/release; else echo "build/$1"; f
 configure() {
   local preset=$1 log
   shift
-  case $preset in asan | coverage | tsan | clang) set -- "-DCMAKE_CXX_COMPILER=clang++-$clang" "$@" ;; esac
+  case $preset in asan | coverage | tsan | clang | tidy) set -- "-DCMAKE_CXX_COMPILER=clang++-$clang" "$@" ;; esac
   mkdir -p "$(directory "$preset")"
   log=$(directory "$preset")/configure.log
   cmake --preset "$preset" "$@" >"$log" 2>&1 || { cat "$log" >&2; fail "cmake --preset $preset failed"; }

@@ -20,7 +20,7 @@ stage_docs() { ./dev docs; }
 
 # The plugin for ONNX is removed afterwards: packages made from build/release do not contain it.
 stage_slow() {
-  require build clients test lint tidy jdk
+  require build clients test lint tidy java
   all_test_tools
   onnx_runtime
   peer_engines
@@ -54,15 +54,12 @@ stage_sql() {
 
 stage_python() {
   . tools/dev/shared/wheel.sh
-  local oldest stable newest
-  oldest=$(python_of_version 3.11)
-  stable=$(python_of_version 3.12)
-  newest=$(python_of_version 3.14)
-  ./dev wheel "$oldest" "$stable"
+  require services
+  ./dev wheel
   ./dev wheel --sdist
   kafka_server
   baseline_system
-  "$python" tests/integration/run.py python/tests/installation.py "$oldest" "$newest" -v
+  "$python" tests/integration/run.py python/tests/installation.py -v
 }
 
 stage_sensitivity() {
@@ -142,11 +139,12 @@ stage_fresh() {
   root=$(fresh_root trixie)
   trap 'rm -rf --one-file-system "$root"' EXIT
   trust_host_authorities "$root"
+  copy_micromamba "$root"
   git clone --quiet --no-hardlinks . "$root/varpulis"
   local command start log=build/roots/readme.log
   for command in demo test; do
     start=$SECONDS
-    in_root "$root" env --chdir /varpulis CI=true PIP_CERT=$authorities NODE_EXTRA_CA_CERTS=$authorities ./dev $command 2>&1 | tee "$log"
+    in_root "$root" env --chdir /varpulis CI=true PIP_CERT=$authorities NODE_EXTRA_CA_CERTS=$authorities SSL_CERT_FILE=$authorities ./dev $command 2>&1 | tee "$log"
     ! grep -E '^\S+:[0-9]+:[0-9]+: warning: .*\[-W' "$log" || fail "the compiler warned during ./dev $command. Hint: see $log"
     say "./dev $command took $(((SECONDS - start + 30) / 60)) min"
   done

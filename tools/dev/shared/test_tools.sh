@@ -15,7 +15,7 @@ install_once() {
 
 # from_pypi <directory> <requirement>...
 from_pypi() {
-  install_once "$1" "${*:2}" "$python" -m pip install --quiet --disable-pip-version-check --root-user-action ignore --no-compile --no-warn-conflicts \
+  install_once "$1" "$(<.python-version) ${*:2}" "$python" -m pip install --quiet --disable-pip-version-check --root-user-action ignore --no-compile --no-warn-conflicts \
     --target "$1" "${@:2}"
 }
 
@@ -27,11 +27,10 @@ from_npm() {
   install_once "$1/node_modules" "$2" npm install --prefix "$1" "${npm_options[@]}" "$2"
 }
 
-# Version 8 runs with the Node of Debian 12.
-identity_provider() { from_npm build/node oidc-provider@8.8.1; }
+identity_provider() { from_npm build/node oidc-provider@9.17.0; }
 
 # A mock of Amazon's services.
-amazon_server() { from_pypi build/moto 'moto[server]==5.2.1'; }
+amazon_server() { from_pypi build/moto 'moto[server]==5.2.7'; }
 
 # Generates requests from the server's OpenAPI document.
 api_fuzzer() { from_pypi build/schemathesis schemathesis==4.32.5; }
@@ -39,12 +38,12 @@ api_fuzzer() { from_pypi build/schemathesis schemathesis==4.32.5; }
 # The oracle of the differential test.
 sql_engine() { from_pypi build/duckdb duckdb==2.0.1; }
 
-# The oracle for Sigma rules.
+# The oracle for Sigma rules. Its pipeline for Windows does not support version 2.
 sigma_converter() { from_pypi build/pysigma pysigma==1.5.1 pysigma-backend-sqlite==2.0.0 pysigma-pipeline-sysmon==2.0.0 pysigma-pipeline-windows==2.0.1; }
 
 # The peer of the Sigma benchmark.
 sigma_engine() {
-  command -v cargo >/dev/null || fail "cargo is not installed. Hint: install Rust 1.95 or later to build rsigma"
+  command -v cargo >/dev/null || fail "cargo is not installed. Hint: install Rust 1.100 or later to build rsigma"
   install_once build/rsigma 0.23.0 cargo install --quiet --locked --root build/rsigma --features daachorse-index rsigma@0.23.0
 }
 
@@ -55,11 +54,11 @@ event_log_parser() { from_pypi build/evtx evtx==0.14.0; }
 dataframe_engine() { from_pypi build/polars polars==2.2.0; }
 
 # Independent readers and writers of Parquet, Arrow, Avro, Protobuf and Excel workbooks.
-format_oracles() { from_pypi build/formats pyarrow==27.0.0 fastavro==1.14.0 protobuf==7.37.1 openpyxl==3.1.5 deltalake==1.7.0; }
+format_oracles() { from_pypi build/formats pyarrow==27.0.0 fastavro==1.16.0 protobuf==7.37.1 openpyxl==3.1.5 deltalake==1.8.0; }
 
 # The official clients of the Model Context Protocol.
 assistant_clients() {
-  from_pypi build/mcp/python mcp==2.4.0
+  from_pypi build/mcp/python mcp==2.4.1
   from_npm build/mcp @modelcontextprotocol/sdk@1.32.3
 }
 
@@ -71,7 +70,7 @@ from_maven() {
 
 kafka_server() {
   from_maven build/kafka/server tests/integration/kafka/pom.xml
-  from_pypi build/kafka/python confluent-kafka==2.16.1
+  from_pypi build/kafka/python confluent-kafka==2.16.2
 }
 
 # Apicurio Registry, and Confluent's serializers.
@@ -80,23 +79,21 @@ schema_registry() {
   require java
   install_once build/registry/server $artifact sh -c \
     'cd "$0" && mvn --quiet --batch-mode dependency:copy -Dartifact="$1" -DoutputDirectory=. && tar -xzf ./*.tar.gz && rm ./*.tar.gz' build/registry/server $artifact
-  from_pypi build/registry/python 'confluent-kafka[avro,json,protobuf]==2.16.1'
+  from_pypi build/registry/python 'confluent-kafka[avro,json,protobuf]==2.16.2'
 }
 
 editor_tools() {
-  from_pypi build/tree-sitter-python tree-sitter==0.25.2
+  from_pypi build/tree-sitter-python tree-sitter==0.27.0
   require node
   install_once editors/vscode/node_modules "$(cksum <editors/vscode/package.json)" npm install --prefix editors/vscode --no-package-lock "${npm_options[@]}"
 }
 
 console_packages() {
   require node
-  node -e 'process.exit(parseInt(process.versions.node) < 18 ? 1 : 0)' || fail "Node $(node --version) is too old for the console. Hint: install Node 18 or later"
   install_once console/node_modules "$(cksum <console/package-lock.json)" npm ci --prefix console "${npm_options[@]}"
 }
 
-# The distribution's versions are too old or missing.
-python_checkers() { from_pypi build/python ruff==0.17.8 mypy==2.5.0; }
+python_checkers() { from_pypi build/python ruff==0.17.9 mypy==2.5.0; }
 
 # Markdown is pinned too, because it decides how the pages render.
 site_generator() { from_pypi build/mkdocs mkdocs==1.6.1 markdown==3.11.5; }
@@ -116,11 +113,8 @@ from_conda() {
   install_once "$1" "${*:2}" sh -c 'rmdir "$0" && micromamba create --yes --quiet --prefix "$PWD/$0" --channel conda-forge "$@"' "$@"
 }
 
-# The oracle for MATCH_RECOGNIZE. It needs a newer Java than Debian 12 has.
-trino_engine() {
-  from_conda build/trino/java openjdk=25
-  from_maven build/trino/jars tests/integration/trino/pom.xml
-}
+# The oracle for MATCH_RECOGNIZE.
+trino_engine() { from_maven build/trino/jars tests/integration/trino/pom.xml; }
 
 # Helm, Compose and the servers of Kubernetes.
 container_tools() {

@@ -15,7 +15,7 @@ tidy_back_end() {
       -idirafter "$cross_cache/zig/ziglang/lib/libc/include/any-macos-any")
   fi
   (cd src && printf '#include "%s"\n' "os/$1"/*.cpp) >"$unit"
-  "clang-tidy-$clang_tidy" --quiet --config-file=.clang-tidy --warnings-as-errors='*' --header-filter="/os/$1/" --checks=-bugprone-suspicious-include "$unit" -- \
-    -std=c++20 -w -Isrc -include cmake/precompiled.h -isystem "$cross_cache/sources/include" -isystem "$cross_cache/windows/include" "${options[@]}" ||
+  "clang-tidy-$clang" --quiet --config-file=.clang-tidy --warnings-as-errors='*' --header-filter="/os/$1/" --checks=-bugprone-suspicious-include "$unit" -- \
+    -std=c++23 -w -Isrc -include cmake/precompiled.h -isystem "$cross_cache/sources/include" -isystem "$cross_cache/windows/include" "${options[@]}" ||
     fail "clang-tidy has findings in src/os/$1"
 }

@@ -7,27 +7,17 @@ wheel_tools() { from_pypi build/wheel/tools scikit-build-core==1.2.1 nanobind==3
 
 frame_libraries() { from_pypi build/wheel/frames pandas==3.1.2 polars==2.2.0 pyarrow==27.0.0 duckdb==2.0.1; }
 
-# python_of_version <3.N>: prints the path of the system's interpreter if it has that version, or else of conda-forge's.
-python_of_version() {
-  if [[ $("$python" --version) == "Python $1."* ]]; then
-    echo "$python"
-  else
-    from_conda "build/wheel/python$1" "python=$1" python-gil
-    echo "$PWD/build/wheel/python$1/bin/python"
-  fi
-}
-
 # with_wheel_tools <command>...: shows its output only if it fails.
 with_wheel_tools() {
   PYTHONPATH=$PWD/build/wheel/tools PATH=$PWD/build/wheel/tools/bin:$PATH CMAKE_BUILD_PARALLEL_LEVEL=$jobs "$@" >build/wheel/log 2>&1 ||
     { cat build/wheel/log >&2; fail "$* failed"; }
 }
 
-# plain_wheel <python>: compiles only the extension module. The wheel in build/wheel/plain needs the libraries of this host.
+# Compiles only the extension module. The wheel in build/wheel/plain needs the libraries of this host.
 plain_wheel() {
   wheel_tools
   rm -rf build/wheel/plain
-  with_wheel_tools "$1" -m build --wheel --no-isolation --skip-dependency-check --outdir build/wheel/plain \
+  with_wheel_tools "$python" -m build --wheel --no-isolation --skip-dependency-check --outdir build/wheel/plain \
     -Cbuild-dir='build/wheel/{cache_tag}' -Ccmake.define.VARPULIS_BUILD="$release_build"
 }
 
@@ -47,7 +37,7 @@ baseline_system() {
 python_package() {
   require wheel
   frame_libraries
-  plain_wheel "$python"
+  plain_wheel
   rm -rf build/wheel/site
   from_pypi build/wheel/site build/wheel/plain/*.whl
 }
