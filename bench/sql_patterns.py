@@ -65,7 +65,7 @@ def run_vpl(settings: Settings, workload: str, source: pathlib.Path) -> tuple[fl
     return measured
 
 
-def run_peer(settings: Settings, engine: type[Flink] | type[Trino], rows: int) -> dict[str, float]:
+def run_peer(settings: Settings, engine: type[Flink | Trino], rows: int) -> dict[str, float]:
     source, seconds = table(settings, rows, KEYS), {}
     with contextlib.closing(engine(settings.scratch)) as peer:
         peer.load(source, rows, KEYS)

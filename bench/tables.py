@@ -133,7 +133,7 @@ def resident_bytes(pid: int) -> int:
 
 
 @contextlib.contextmanager
-def running(settings: Settings, source: str) -> Iterator["subprocess.Popen[bytes]"]:
+def running(settings: Settings, source: str) -> Iterator[subprocess.Popen[bytes]]:
     rules = settings.folder / "rules.vpl"
     rules.write_text(source)
     with subprocess.Popen([settings.program, "run", str(rules), "--workers", "1"], cwd=settings.folder, stdin=subprocess.PIPE, stdout=subprocess.PIPE,
@@ -144,7 +144,7 @@ def running(settings: Settings, source: str) -> Iterator["subprocess.Popen[bytes
             process.kill()
 
 
-def await_limit(process: "subprocess.Popen[bytes]", limit: int) -> None:
+def await_limit(process: subprocess.Popen[bytes], limit: int) -> None:
     assert process.stdout is not None
     if not any(json.loads(line).get("max") == limit for line in process.stdout):
         sys.exit("error: `varpulis run` has ended before it emitted the last limit")

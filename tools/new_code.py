@@ -116,15 +116,17 @@ class Tidy:
 
 def mypy_batches(root: pathlib.Path, files: list[str]) -> list[list[str]]:
     """One, unless modules in the folders of the files are called alike: scripts import their neighbours by name alone."""
-    batches: list[tuple[set[str], list[str]]] = []
+    batches: list[tuple[set[str], list[str], bool]] = []
     for folder in sorted({os.path.dirname(name) for name in files}):
         modules = {file.name for file in (root / folder).glob("*.py")}
-        batch = next((each for each in batches if each[0].isdisjoint(modules)), None)
+        # mypy rejects a file that is imported both by its path from the root and by a shorter name.
+        is_rooted = any(f"\nfrom {folder.partition('/')[0]}." in (root / folder / module).read_text() for module in modules)
+        batch = next((each for each in batches if each[0].isdisjoint(modules) and each[2] == is_rooted), None)
         if batch is None:
-            batches.append(batch := (set(), []))
+            batches.append(batch := (set(), [], is_rooted))
         batch[0].update(modules)
         batch[1].extend(name for name in files if os.path.dirname(name) == folder)
-    return [names for _, names in batches]
+    return [names for _, names, _ in batches]
 
 
 def ruff(root: pathlib.Path, changed: dict[str, changes.Change], exempt: set[str]) -> tuple[bool, str]:

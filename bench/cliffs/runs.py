@@ -36,7 +36,7 @@ class Output:
     unordered: int  # a sum of hashes, which needs no memory for sorting
 
     @staticmethod
-    def of(path: pathlib.Path) -> "Output":
+    def of(path: pathlib.Path) -> Output:
         rows, ordered, unordered = 0, hashlib.sha256(), 0
         with path.open("rb") as file:
             for row in file:
@@ -61,7 +61,7 @@ class Cost:
 class Child:
     """A process with a limit on its CPU time. Only wait4() reports the usage of a single process, so Popen must not reap it."""
 
-    def __init__(self, process: "subprocess.Popen[bytes]", cap: int) -> None:
+    def __init__(self, process: subprocess.Popen[bytes], cap: int) -> None:
         self.process, self.cap, self.deadline = process, cap, time.monotonic() + PATIENCE * cap
         self.usage: resource.struct_rusage | None = None
         resource.prlimit(process.pid, resource.RLIMIT_CPU, (cap, cap))

@@ -51,7 +51,7 @@ class Figure:
     goal: float | None
     is_cost: bool = False  # lower is better
     of_baseline: float | None = None  # our CPU time, memory or bytes divided by the baseline's
-    with_defaults: "Figure | None" = None  # the same workload by elapsed time, without thread limits
+    with_defaults: Figure | None = None  # the same workload by elapsed time, without thread limits
     section: str | None = None  # of the page, unless it is that of the group
 
 

@@ -63,7 +63,7 @@ def megabytes(pid: int) -> float:
 class Pipeline:
     """A run on standard input, which keeps its windows and sequences open."""
 
-    def __init__(self, process: "subprocess.Popen[bytes]", folder: pathlib.Path) -> None:
+    def __init__(self, process: subprocess.Popen[bytes], folder: pathlib.Path) -> None:
         assert process.stdin is not None
         self.process, self.input, self.folder = process, process.stdin, folder
         fcntl.fcntl(self.input, fcntl.F_SETPIPE_SZ, 1 << 20)

@@ -29,7 +29,7 @@ resource.setrlimit(resource.RLIMIT_AS, (limit, limit))
 engine.feed({"event_type": "T", "timestamp": "2026-03-02T09:00:00Z", "v": 9_000_000})
 engine.finish()
 """
-START = dt.datetime(2026, 3, 2, 9, tzinfo=dt.timezone.utc)
+START = dt.datetime(2026, 3, 2, 9, tzinfo=dt.UTC)
 
 
 def event(event_type, second, **fields):

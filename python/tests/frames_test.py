@@ -15,7 +15,7 @@ import varpulis
 from program import Program, main
 
 SAME = "stream S = T .emit()"
-START = dt.datetime(2026, 3, 2, tzinfo=dt.timezone.utc)
+START = dt.datetime(2026, 3, 2, tzinfo=dt.UTC)
 SCALARS = {
     pa.int64(): lambda chance: chance.randrange(-2**63, 2**63) >> chance.randrange(64),
     pa.float64(): lambda chance: chance.choice([chance.uniform(-1e9, 1e9), 2.0, 5e-324, math.inf]),

@@ -118,7 +118,7 @@ class ResultStream:
 class Pipeline:
     """A deployed program, with its `id` and `name`."""
 
-    def __init__(self, client: "Client", description: Event) -> None:
+    def __init__(self, client: Client, description: Event) -> None:
         self._client, self._transport = client, client._transport
         self.id: str = description["id"]
         self.name: str = description["name"]

@@ -8,7 +8,7 @@ import pathlib
 import re
 import threading
 from collections.abc import Iterator, Mapping
-from typing import Any, Literal, TypeAlias
+from typing import Any, Literal
 
 from . import _native
 from ._errors import CompileError, Diagnostic, EngineStateError, warn
@@ -18,8 +18,8 @@ from ._results import Alert, Outputs, Result
 from ._usage import Usage
 from ._values import Event, decode, decode_lines, nanoseconds
 
-Source: TypeAlias = "str | os.PathLike[str] | Program"
-Order: TypeAlias = Literal["arrival", "time"]
+type Source = str | os.PathLike[str] | Program
+type Order = Literal["arrival", "time"]
 
 # A query may end in a column named sql.
 _PROGRAM_PATH = re.compile(r"(?!(?i:.*\bselect\b.*\sfrom\s))[^\n#]+\.(vpl|sql)")
@@ -55,7 +55,7 @@ class Program:
         self._native = native
         self._usage: Usage = report["usage"]
 
-    def engine(self, *, state: bytes | None = None, **options: object) -> "Engine":
+    def engine(self, *, state: bytes | None = None, **options: object) -> Engine:
         """Creates an engine, optionally from the result of `Engine.save` of this or another version of the program.
 
         The options are those of `varpulis run`: seed, threads, workers, batch_size, fuel, max_matches, max_state_memory,

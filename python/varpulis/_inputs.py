@@ -5,7 +5,7 @@ import re
 import reprlib
 import zoneinfo
 from collections.abc import Iterable, Iterator, Mapping
-from typing import Any, Protocol, TypeAlias
+from typing import Any, Protocol
 
 from . import _frames
 from ._errors import InputError
@@ -17,10 +17,10 @@ class ArrowStreamable(Protocol):
     def __arrow_c_stream__(self, requested_schema: Any = None) -> object: ...
 
 
-Events: TypeAlias = ArrowStreamable | str | os.PathLike[str] | bytes | Iterable[Mapping[str, Any]]
-Data: TypeAlias = Events | Mapping[str, Events]
-TimeField: TypeAlias = str | Mapping[str, str] | None
-NativeInput: TypeAlias = tuple[object, bytes, list[str]]
+type Events = ArrowStreamable | str | os.PathLike[str] | bytes | Iterable[Mapping[str, Any]]
+type Data = Events | Mapping[str, Events]
+type TimeField = str | Mapping[str, str] | None
+type NativeInput = tuple[object, bytes, list[str]]
 
 
 def option_text(value: object) -> str:
@@ -71,7 +71,7 @@ def checked_events(events: object, event_type: str | None) -> Iterator[Mapping[s
 
 def _typed_lines(events: object, event_type: str | None, time: object, zone: object) -> bytes:
     try:
-        encoder = Encoder(typed=True, zone=zoneinfo.ZoneInfo(str(zone)) if zone else dt.timezone.utc)
+        encoder = Encoder(typed=True, zone=zoneinfo.ZoneInfo(str(zone)) if zone else dt.UTC)
     except zoneinfo.ZoneInfoNotFoundError as error:
         raise InputError(f"unknown time zone {zone!r}. Hint: use a name such as Europe/Copenhagen") from error
     lines = bytearray()

@@ -15,12 +15,12 @@ Event = dict[str, Any]
 
 TYPE_KEYS = ("_event_type", "event_type", "type")
 
-_EPOCH = dt.datetime.fromtimestamp(0, dt.timezone.utc)
+_EPOCH = dt.datetime.fromtimestamp(0, dt.UTC)
 _MICROSECOND = dt.timedelta(microseconds=1)
 _TIMESTAMP, _DURATION, _FLOAT = "$vpl.timestamp", "$vpl.duration", "$vpl.float"
 
 
-def nanoseconds(value: dt.datetime | dt.timedelta | int, zone: dt.tzinfo = dt.timezone.utc) -> int:
+def nanoseconds(value: dt.datetime | dt.timedelta | int, zone: dt.tzinfo = dt.UTC) -> int:
     """A datetime counts from 1970, and a naive one is in `zone`. The subclasses of pandas keep their precision."""
     if isinstance(value, dt.datetime):
         aware = value if value.tzinfo else value.replace(tzinfo=zone)
@@ -37,7 +37,7 @@ def nanoseconds(value: dt.datetime | dt.timedelta | int, zone: dt.tzinfo = dt.ti
 class Encoder:
     """Plain JSON has datetimes as strings, durations as nanoseconds, and NaN as null."""
 
-    def __init__(self, *, typed: bool, zone: dt.tzinfo = dt.timezone.utc) -> None:
+    def __init__(self, *, typed: bool, zone: dt.tzinfo = dt.UTC) -> None:
         self._typed, self._zone = typed, zone
         self._json = json.JSONEncoder(default=self._convert, allow_nan=False, ensure_ascii=False)
 

@@ -30,7 +30,7 @@ class Machine(Api):
         self.start()
 
     def command(self, *arguments: str, code: int = 0, key: str | None = None,
-                env: dict[str, str] | None = None) -> "subprocess.CompletedProcess[str]":
+                env: dict[str, str] | None = None) -> subprocess.CompletedProcess[str]:
         shown = self.key if key is None else key
         return self.test.run_program(*arguments, "--server", self.url, *(["--api-key", shown] if shown else []), code=code, env=env)
 

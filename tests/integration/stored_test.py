@@ -25,8 +25,7 @@ STORED = pathlib.Path(__file__).resolve().parents[1] / "stored"
 
 def unpack(example: pathlib.Path, folder: str) -> None:
     with tarfile.open(example) as archive:
-        # Older releases of Python 3.11 have no filters; newer ones want one.
-        archive.extractall(folder, **({"filter": "data"} if hasattr(tarfile, "data_filter") else {}))
+        archive.extractall(folder, filter="data")
 
 
 class Stored(unittest.TestCase):

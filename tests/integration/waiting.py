@@ -4,9 +4,7 @@ import os
 import pathlib
 import time
 from collections.abc import Callable, Iterator
-from typing import TypeVar
 
-T = TypeVar("T")
 SLOWDOWN = float(os.environ.get("VARPULIS_TEST_SLOWDOWN", "1"))  # factor for timeouts, which tools/suite sets for instrumented builds
 SAMPLE_SECONDS = 1.0
 
@@ -42,7 +40,7 @@ class StallTimer:
         return self.stalled >= self.seconds
 
 
-def wait_until(condition: Callable[[], T], what: str | Callable[[], object] = "a condition", seconds: float = 60, *,
+def wait_until[T](condition: Callable[[], T], what: str | Callable[[], object] = "a condition", seconds: float = 60, *,
                progress: Callable[[], object] = lambda: None, interval: float = 0.02) -> T:
     """Returns the first true result of `condition`. Raises TimeoutError with `what` if `progress` stays the same for `seconds`."""
     timer, seen = StallTimer(seconds * SLOWDOWN), None

@@ -13,7 +13,7 @@ import tidy_units
 from .clone_case import CloneCase
 
 VERSION = os.environ.get("VARPULIS_CLANG", "22")
-COMMAND = (f"clang++-{VERSION}", "-std=c++20", "-Wthread-safety", "-Werror=thread-safety")
+COMMAND = (f"clang++-{VERSION}", "-std=c++23", "-Wthread-safety", "-Werror=thread-safety")
 OLD = "int* old_pointer = 0;\n"
 
 
@@ -45,6 +45,10 @@ class Choice(NewCodeCase):
     def test_calls_mypy_again_only_where_modules_are_called_alike(self) -> None:
         self.write(dict.fromkeys(["a/one.py", "a/server.py", "b/two.py", "c/three.py", "c/server.py"], ""))
         self.assertEqual(new_code.mypy_batches(self.root, ["a/one.py", "b/two.py", "c/three.py"]), [["a/one.py", "b/two.py"], ["c/three.py"]])
+
+    def test_calls_mypy_again_for_a_folder_that_imports_from_the_root(self) -> None:
+        self.write({"a/one.py": "\nfrom b import two\n", "a/b/two.py": "", "a/c/three.py": "\nfrom a.b import two\n"})
+        self.assertEqual(new_code.mypy_batches(self.root, ["a/one.py", "a/b/two.py", "a/c/three.py"]), [["a/one.py", "a/b/two.py"], ["a/c/three.py"]])
 
 
 @unittest.skipUnless(shutil.which(f"clang-tidy-{VERSION}") and shutil.which(COMMAND[0]), "clang-tidy is not installed")

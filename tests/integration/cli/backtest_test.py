@@ -118,14 +118,14 @@ class Times(Program):
     """How the times of incidents and of the split are read, and when alerts are raised."""
     HOT = "stream Hot = Reading .where(value > 90) .emit(value: value)\n"
 
-    def backtest(self, rules: str, times: list[str], incidents: str, *options: str, code: int = 0) -> "subprocess.CompletedProcess[str]":
+    def backtest(self, rules: str, times: list[str], incidents: str, *options: str, code: int = 0) -> subprocess.CompletedProcess[str]:
         """A time that ends in `!` is that of a hot reading."""
         self.path("rules.vpl", rules)
         self.path("Reading.csv", "timestamp,value\n" + "".join(f"{time.rstrip('!')},{95 if time.endswith('!') else 20}\n" for time in times))
         self.path("incidents.csv", "start,end\n" + incidents + "\n")
         return self.run_program("backtest", "rules.vpl", "Reading.csv", "--incidents", "incidents.csv", "--format", "json", *options, code=code)
 
-    def totals(self, done: "subprocess.CompletedProcess[str]") -> list[int]:
+    def totals(self, done: subprocess.CompletedProcess[str]) -> list[int]:
         scores = json.loads(done.stdout)["as_written"]
         return [scores["earlier"][name] + scores["later"][name] for name in ("alerts", "hits")]
 

@@ -8,7 +8,7 @@ import sqlite3
 import sys
 import uuid
 from collections import defaultdict
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 
 from program import Program, main
 
@@ -138,7 +138,7 @@ class Oracle(Program):
 
     def alerts(self, texts, fields, events, *options):
         """The seconds of the alerts, by rule id. SQLite's names ignore case, so each spelling of a field gets the value."""
-        rows = [{"timestamp": datetime.fromtimestamp(event["second"], timezone.utc).isoformat()}
+        rows = [{"timestamp": datetime.fromtimestamp(event["second"], UTC).isoformat()}
                 | {field: event[field.lower()] for field in sorted(fields) if event.get(field.lower()) is not None} for event in events]
         self.path("events.jsonl", "".join(json.dumps(row) + "\n" for row in rows))
         done = self.run_program("detect", "-r", self.path("rules.yml", "\n---\n".join(texts)), "-f", "json", *options, "events.jsonl")

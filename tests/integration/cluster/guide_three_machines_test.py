@@ -46,7 +46,7 @@ class Guide(Program):
         return {"PATH": f"{pathlib.Path(self.program).parent}:{os.environ['PATH']}", "HOME": self.path(machine), "VARPULIS_NATS_SERVER": str(NATS_SERVER),
                 "VARPULIS_ETCD_SERVER": str(ETCD), "VARPULIS_HEARTBEAT_INTERVAL": "1s", "VARPULIS_HEARTBEAT_TIMEOUT": "8s", "VARPULIS_LEASE_TIME": "5s"}
 
-    def start_at(self, machine: str, command: str, output: str) -> "subprocess.Popen[bytes]":
+    def start_at(self, machine: str, command: str, output: str) -> subprocess.Popen[bytes]:
         script = re.sub(r"\b(TOKEN|PIN|KEY)\b", lambda word: self.secrets[word[0]], self.said_before[machine] + command)
         with open(self.path(output), "wb") as file:
             process = subprocess.Popen(self.network.machines[machine].inside(*self.shell_at(machine), "-c", script), cwd=self.path(machine),

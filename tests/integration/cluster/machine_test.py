@@ -35,7 +35,7 @@ class Host:
         self.options = ["--name", name, "--address", address, "--port", str(self.port), "--worker-port", str(self.port + 1)]
         self.log = pathlib.Path(test.path(f"{name}.log"))
 
-    def launch(self, *arguments: str, program: str = "", **variables: str) -> "Host":
+    def launch(self, *arguments: str, program: str = "", **variables: str) -> Host:
         with self.log.open("w") as log:
             self.process = subprocess.Popen([*self.inside, program or self.test.program, "cluster", *arguments, "--state-dir", self.name], cwd=self.test.folder.name,
                                             env=os.environ | ENGINES | TIMES | variables, stdin=subprocess.DEVNULL, stdout=log, stderr=log)

@@ -82,7 +82,7 @@ def program(stages, *more):
 
 def record(event):
     kind, row = event
-    moment = datetime.datetime.fromtimestamp(row.t / 1000, datetime.timezone.utc)
+    moment = datetime.datetime.fromtimestamp(row.t / 1000, datetime.UTC)
     stamp = moment.isoformat(timespec="milliseconds").replace("+00:00", "Z")
     return {"event_type": kind, "timestamp": stamp, "k": row.k, "v": row.v, "i": row.i}
 

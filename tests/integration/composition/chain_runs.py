@@ -14,7 +14,7 @@ from program import SLOWDOWN, Program
 def parse(output):
     moment = output["timestamp"]
     if isinstance(moment, str):
-        moment = datetime.datetime.fromisoformat(moment.replace("Z", "+00:00"))
+        moment = datetime.datetime.fromisoformat(moment)
     return output["event_type"], Row(round(moment.timestamp() * 1000), *(output.get(f, -1) for f in "kvi"))
 
 

@@ -37,10 +37,10 @@ class Base(Program):
         self.path(".aws/credentials", f"[{profile}]\r\naws_access_key_id = {key}\r\n# aws_access_key_id = old\naws_secret_access_key=secret\n"
                                       f"aws_session_token = {key}-token\n[other]\naws_access_key_id = other\n")
 
-    def start_backups(self) -> "subprocess.Popen[str]":
+    def start_backups(self) -> subprocess.Popen[str]:
         return self.start("backup", "s3://vault", "--every", "1s", "--server", Machine(self, "server").url).process
 
-    def wait(self, process: "subprocess.Popen[str]", condition: Callable[[], bool]) -> None:
+    def wait(self, process: subprocess.Popen[str], condition: Callable[[], bool]) -> None:
         wait_until(lambda: condition() or process.poll() is not None, "requests", 30)
         if process.poll() is not None:
             self.fail(process.communicate()[1])

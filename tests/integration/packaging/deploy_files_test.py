@@ -46,7 +46,7 @@ class Files(Program):
 
 @unittest.skipUnless(HELM.exists(), "build/helm has no Helm: ./dev test installs it")
 class Chart(Program):
-    def helm(self, *arguments: str) -> "subprocess.CompletedProcess[str]":
+    def helm(self, *arguments: str) -> subprocess.CompletedProcess[str]:
         return subprocess.run([HELM, *arguments], cwd=ROOT, capture_output=True, text=True, check=False)
 
     def test_the_manifests_are_those_of_the_chart(self) -> None:

@@ -28,7 +28,7 @@ class Files(Program):
         super().setUp()
         self.image = Image(self, self.name)
 
-    def inside(self, *arguments: str, given: bytes = b"") -> "subprocess.CompletedProcess[bytes]":
+    def inside(self, *arguments: str, given: bytes = b"") -> subprocess.CompletedProcess[bytes]:
         """`docker run -i varpulis ARGUMENTS`"""
         return subprocess.run([*BUILDAH, "run", "--isolation", "chroot", "--cap-drop", "all", self.image.container, "--", *self.image.config["Entrypoint"], *arguments],
                               input=given, capture_output=True, timeout=120, check=False)

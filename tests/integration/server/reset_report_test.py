@@ -24,7 +24,7 @@ RESET = [{"stream": "Positive", "state": "unchanged", "reasons": []}, {"stream":
 WARNING = f"warning: rules: the state of stream Sums was reset: {REASON}\n"
 
 
-def warnings(done: "subprocess.CompletedProcess[str]") -> str:
+def warnings(done: subprocess.CompletedProcess[str]) -> str:
     """Without the diagnostics of the compiler."""
     return "".join(re.findall(r"^warning: .*\n", done.stderr, re.MULTILINE))
 
@@ -167,7 +167,7 @@ class Command(Changes):
         self.server = Machine(self, "state")
         self.begin()
 
-    def deploy(self, source: str, *options: str, code: int = 0, url: str = "") -> "subprocess.CompletedProcess[str]":
+    def deploy(self, source: str, *options: str, code: int = 0, url: str = "") -> subprocess.CompletedProcess[str]:
         return self.run_program("deploy", self.path("rules.vpl", source), "--server", url or self.server.url, *options, code=code)
 
     def at_terminal(self, source: str, reply: bytes, *options: str) -> tuple[int, bool, str]:

@@ -8,7 +8,7 @@ from api import Answer
 from machines import Machine
 from program import Program, Row
 
-START = datetime.datetime(2026, 5, 4, tzinfo=datetime.timezone.utc)
+START = datetime.datetime(2026, 5, 4, tzinfo=datetime.UTC)
 HOUR = 3600
 
 

@@ -19,14 +19,14 @@ class Slot:
 @dataclasses.dataclass
 class Element:
     name: str
-    content: "Sequence[Node]" = ()
-    attributes: "dict[str, Node]" = dataclasses.field(default_factory=dict)
+    content: Sequence[Node] = ()
+    attributes: dict[str, Node] = dataclasses.field(default_factory=dict)
 
 
 @dataclasses.dataclass
 class Instance:
     template: Element
-    values: "Sequence[Value]"
+    values: Sequence[Value]
 
 
 Node = Element | Slot | str | bytes  # bytes are tokens

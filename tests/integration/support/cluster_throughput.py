@@ -57,7 +57,7 @@ def role(pid: int) -> str:
     return command if command in ("server", "coordinator", "cluster") else pathlib.Path(program).name
 
 
-def connect(url: str) -> "contextlib.closing[http.client.HTTPConnection]":
+def connect(url: str) -> contextlib.closing[http.client.HTTPConnection]:
     address = urllib.parse.urlsplit(url)
     if address.scheme == "http":
         return contextlib.closing(http.client.HTTPConnection(address.netloc, timeout=120))

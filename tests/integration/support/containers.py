@@ -112,7 +112,7 @@ class Container:
             return f"Uid:\t{uid}\t" in pathlib.Path(f"/proc/{self.pid}/status").read_text()
         return False
 
-    def run(self, *command: str, given: str = "") -> "subprocess.CompletedProcess[str]":
+    def run(self, *command: str, given: str = "") -> subprocess.CompletedProcess[str]:
         return subprocess.run(["sh", self.exec_script, *command], input=given, capture_output=True, text=True, timeout=300, check=False)
 
     def output(self, *command: str, given: str = "") -> str:

@@ -20,7 +20,7 @@ class TooManySteps(Exception):
 
 class Match(NamedTuple):
     """A partial or complete match. The column `ts` of a row is in seconds."""
-    query: "Query"
+    query: Query
     rows: list  # the partition, up to the limit of WITHIN
     start: int
     number: int

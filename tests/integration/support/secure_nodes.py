@@ -49,7 +49,7 @@ class SecureNodes(Upgrades):
             return
         self.fail(what + self.logs())
 
-    def command_at(self, node: Host, *arguments: str) -> "subprocess.CompletedProcess[str]":
+    def command_at(self, node: Host, *arguments: str) -> subprocess.CompletedProcess[str]:
         return subprocess.run([*node.inside, self.newest, *arguments, "--server", f"http://{node.address}:{node.port}", "--api-key", KEY],
                               cwd=self.folder.name, capture_output=True, text=True, check=False, timeout=120)
 
