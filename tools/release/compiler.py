@@ -17,8 +17,10 @@ class Compiler:
         headers = re.findall(r"^ (/\S*/c\+\+\S*)$", ask("-x", "c++", "-fsyntax-only", "-v", "-"), re.MULTILINE)
         # The directory of libstdc++.a may also hold other libraries.
         self.paths = [archives[0].parent, archives[1], *(pathlib.Path(each).resolve() for each in headers)]
+        # The name has the version, and the library may have been copied to a directory of the system.
+        self.shared_name = pathlib.Path(ask("-print-file-name=libstdc++.so.6")).resolve().name
         version = ask("-dumpfullversion")
         self.component = Component("gcc", version, purl("generic", "gcc", version), "linked", ask("--version"), LICENSE)
 
     def owns(self, file: pathlib.Path) -> bool:
-        return any(file.is_relative_to(path) for path in self.paths)
+        return file.name == self.shared_name or any(file.is_relative_to(path) for path in self.paths)

@@ -48,7 +48,7 @@ class CrossBill(Bill):
             self.add_binary(file)
         # The headers in the cache belong to the archives and to Zig. Header-only libraries are links into Debian's packages.
         self.add_contained("varpulis", {file for file in used_files.included(self.build) if not file.is_relative_to(self.cache)}, but_of=set())
-        if self.target == "windows" and (package := self.owner(ZONES)):
+        if self.target == "windows" and (package := self.owner("varpulis", ZONES)):
             self.add("varpulis", components.of_package(package, "shipped"))
 
     def notices(self) -> str:

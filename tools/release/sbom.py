@@ -44,20 +44,19 @@ class Bill:
         self.needs.setdefault(user, set()).add(component.purl)
         self.components.setdefault(component.purl, component)
 
-    def owner(self, file: pathlib.Path) -> Package | None:
-        """None for a file of ours, and for one of which nothing is known, which is noted."""
+    def owner(self, user: str, file: pathlib.Path) -> Package | None:
+        """None for a file of ours, of an unpackaged compiler, which is added, or of unknown origin, which is noted."""
         package = next(filter(None, (system.owner(file) for system in self.systems)), None)
         is_ours = file.is_relative_to(self.build) or (file.is_relative_to(ROOT) and not file.is_relative_to(ROOT / "build"))
-        if package is None and not is_ours:
+        if package is None and self.compiler.owns(file):
+            self.add(user, self.compiler.component)
+        elif package is None and not is_ours:
             self.missing.setdefault(str(file.parent), f"{file} belongs to no package, so that its version and licence are not known: build without it")
         return package
 
     def add_contained(self, user: str, files: set[pathlib.Path], but_of: set[str]) -> None:
         """Files of the source packages `but_of` need not be declared."""
-        unpackaged = {file for file in files if not any(system.owner(file) for system in self.systems)}
-        if of_compiler := {file for file in unpackaged if self.compiler.owns(file)}:
-            self.add(user, self.compiler.component)
-        for package, file in {self.owner(file): file for file in sorted(files - of_compiler)}.items():
+        for package, file in {self.owner(user, file): file for file in sorted(files)}.items():
             if package is None:
                 continue
             licence = next((text for pattern, text in self.declared.items() if fnmatch.fnmatchcase(package.name, pattern)), None)
@@ -69,7 +68,7 @@ class Bill:
     def add_loaded(self, user: str, file: pathlib.Path) -> None:
         """What a file needs when it runs, and what that needs."""
         for library in used_files.needed(file, self.systems[0].root):
-            package = self.owner(library)
+            package = self.owner(user, library)
             if package is None:
                 continue
             component = components.of_package(package, "loaded")
