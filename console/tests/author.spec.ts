@@ -73,7 +73,7 @@ test('the author: from a first rule to the way back', async ({ page, north, sout
     await replace(page, '.where', '.wher');
     await expect(page.locator('.squiggly-error')).toBeVisible();
     await page.keyboard.press('Control+.');
-    await expect(page.locator('.action-widget')).toContainText('where');
+    await expect(page.locator('.context-view > .action-widget')).toContainText('where');
     await page.keyboard.press('Enter');
     await expect(page.getByText('No problems found.')).toBeVisible();
 

@@ -73,12 +73,7 @@ async function act(action: Action, rule: AlertRule): Promise<void> {
   <Panel :title="t('alerts.rules.title')" :asked="asked" flush>
     <Trouble v-if="error" :error="error" class="mx-4 mb-4" />
     <ul>
-      <li
-        v-for="each in rules.slice(0, shown)"
-        :key="idOf(each)"
-        class="row"
-        data-test="alert-rule"
-      >
+      <li v-for="each in rules.slice(0, shown)" :key="idOf(each)" class="row" data-test="alert-rule">
         <div class="about">
           <router-link
             class="font-weight-medium mr-2"

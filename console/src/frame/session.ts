@@ -5,6 +5,7 @@ import { api, asApiError, open, request, type ApiError } from '@/api/client';
 import { credentials, keepKey } from '@/api/credentials';
 import { useLive } from '@/api/live';
 import type { Answer } from '@/api/types';
+import { forgetVisited } from './visited';
 
 /** The rights of the API in a tenant, and `server` for those who look after all tenants. */
 export type Right = 'read' | 'inject' | 'deploy' | 'admin' | 'server';
@@ -73,6 +74,7 @@ export const useSession = defineStore('session', () => {
   async function signOut(): Promise<void> {
     if (kind.value === 'person') await api.post('/auth/logout');
     keepKey('');
+    addEventListener('pagehide', forgetVisited); // the router saves them once more as the page goes
     location.assign(import.meta.env.BASE_URL);
   }
 

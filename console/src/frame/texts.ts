@@ -13,6 +13,8 @@ const titles = import.meta.glob<Tree>('/src/*/texts/*.json', { import: 'default'
 /** By `<language>.<key>`. */
 const texts = shallowReactive(new Map<string, string>());
 const subjectsInUse = new Set<string>();
+/** Even a cached import takes a moment, in which a change of the query would cancel the navigation that awaits it. */
+const loaded = new Set<string>();
 
 function add(prefix: string, tree: Tree): void {
   for (const [name, value] of Object.entries(tree)) {
@@ -24,7 +26,10 @@ function add(prefix: string, tree: Tree): void {
 for (const [file, tree] of Object.entries(titles)) add(file.replace(/^\/src\/(.+)\/texts\/(\w+).*/, '$2.$1'), tree);
 
 async function load(subject: string, language: Language): Promise<void> {
-  add(`${language}.${subject}`, (await files[`/src/${subject}/texts/${language}.json`]?.()) ?? {});
+  const prefix = `${language}.${subject}`;
+  if (loaded.has(prefix)) return;
+  add(prefix, (await files[`/src/${subject}/texts/${language}.json`]?.()) ?? {});
+  loaded.add(prefix);
 }
 
 export async function loadTexts(...subjects: string[]): Promise<void> {

@@ -36,6 +36,8 @@ const variables = { 'high-emphasis-opacity': 1, 'medium-emphasis-opacity': 0.74 
 const field = { variant: 'outlined', density: 'compact', hideDetails: 'auto', color: 'primary' };
 
 export const vuetify = createVuetify({
+  // The navigation stays open from `md` on, and the pages need this much room beside it.
+  display: { thresholds: { md: 960 } },
   icons: { defaultSet: 'mdi', aliases, sets: { mdi } },
   locale: { messages: { en, de } },
   theme: { themes: { light: { colors: light, variables }, dark: { dark: true, colors: dark, variables } } },

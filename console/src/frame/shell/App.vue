@@ -11,6 +11,7 @@ import { question } from '../dialogs';
 import { preferences } from '../preferences';
 import { useSession } from '../session';
 import { t } from '../texts';
+import { forgetVisited } from '../visited';
 import Confirmation from './Confirmation.vue';
 import Connection from './Connection.vue';
 import Navigation from './Navigation.vue';
@@ -35,6 +36,7 @@ watch(
 );
 watchEffect(() => (document.documentElement.style.colorScheme = theme.current.value.dark ? 'dark' : 'light'));
 watchEffect(() => (document.documentElement.lang = locale.current.value = preferences.language));
+watch([() => session.state, () => route.matched], ([state]) => state === 'out' && forgetVisited(), { immediate: true });
 // Who goes by keys or by ear begins a new page at its top; tabs of one page leave the focus where it is.
 watch(
   () => route.matched[0],

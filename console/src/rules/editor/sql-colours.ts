@@ -1,5 +1,5 @@
 // Syntax highlighting for programs in SQL.
-import type { languages } from 'monaco-editor/esm/vs/editor/editor.api';
+import type { languages } from 'monaco-editor/editor';
 import { tokens } from './vpl-colours';
 
 /** Only selects the highlighting: the server decides how the text is compiled. */

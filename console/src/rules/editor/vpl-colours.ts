@@ -1,5 +1,5 @@
 // What the editor knows of the language by itself, so that a text has its colours before the server has answered.
-import type { editor, languages } from 'monaco-editor/esm/vs/editor/editor.api';
+import type { editor, languages } from 'monaco-editor/editor';
 
 export const brackets: languages.LanguageConfiguration = {
   comments: { lineComment: '#', blockComment: ['/*', '*/'] },
