@@ -4,7 +4,8 @@ import { build } from 'esbuild';
 
 rmSync('out', { recursive: true, force: true });
 mkdirSync('../../build', { recursive: true }); // for the package
-const shared = { bundle: true, platform: 'node', target: 'node18', format: 'cjs', external: ['vscode'], logLevel: 'warning' };
+// The extension runs on the Node.js inside the editor, which is 20 in VS Code 1.91.
+const shared = { bundle: true, platform: 'node', target: 'node20', format: 'cjs', external: ['vscode'], logLevel: 'warning' };
 const { metafile } = await build({ ...shared, entryPoints: ['src/extension.ts'], outfile: 'out/extension.js', minify: true, metafile: true });
 
 // The licences of the packages in it.

@@ -1,5 +1,5 @@
 //! Starts `varpulis lsp` for Zed.
-use zed_extension_api::{register_extension, Command, Extension, LanguageServerId, Result, Worktree};
+use zed_extension_api::{Command, Extension, LanguageServerId, Result, Worktree, register_extension};
 
 struct Varpulis;
 
