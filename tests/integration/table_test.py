@@ -28,7 +28,8 @@ class Tables(Program):
         self.path("table.csv", "id,name\n1,One\n1,Uno\n,None\n2,Two,more\n")
         names, told = self.names([1, 2])
         self.assertEqual(names, ["One", "?"])
-        for sentence in ("table.csv: 1 line is not a valid row", "table.csv: 1 row has no key, 1 row has a duplicate key (`1`: the first row is used)",
+        for sentence in ("table.csv: 1 line is not a valid row (first: line 5)",
+                         "table.csv: 1 row has no key, 1 row has a duplicate key (`1`: the first row is used)",
                          ("a lookup in `table.csv` failed: no row has `2` in column `id`; such events get the fallback. "
                           "Hint: check that the source is available and returns a record for this event's `key:`")):
             self.assertIn(f"warning: S: {sentence}\n", told)
