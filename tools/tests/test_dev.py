@@ -1,5 +1,7 @@
 import pathlib
+import shutil
 import subprocess
+import tempfile
 import unittest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
@@ -37,3 +39,27 @@ class Dev(unittest.TestCase):
                 result = dev(*command)
                 self.assertEqual(result.returncode, 1)
                 self.assertIn(command[1], result.stderr)
+
+
+class Toolchain(unittest.TestCase):
+    def require_node(self, version):
+        """With only this Node on the PATH, and without micromamba."""
+        directory = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        (directory / "sort").symlink_to(shutil.which("sort"))
+        (directory / "node").write_text(f"#!/bin/sh\necho {version}\n")
+        (directory / "node").chmod(0o755)
+        script = f". tools/dev/shared/shell.sh; . tools/dev/shared/toolchain.sh; tools_of() {{ echo node; }}; PATH={directory}; install_missing_tools node"
+        return subprocess.run(["bash", "-euc", script], cwd=ROOT, capture_output=True, text=True, check=False)
+
+    def test_uses_a_tool_that_is_new_enough(self):
+        for version in ("v26.0.0", "v26.15.1", "v100.1.0"):
+            with self.subTest(version):
+                done = self.require_node(version)
+                self.assertEqual((done.returncode, done.stderr), (0, ""))
+
+    def test_names_a_tool_that_is_too_old(self):
+        for version in ("v25.99.0", "v9.0.0", "unknown"):
+            with self.subTest(version):
+                done = self.require_node(version)
+                self.assertEqual(done.returncode, 1)
+                self.assertIn("node 26 or later is not on the PATH. Hint: install it, or install micromamba", done.stderr)

@@ -3,6 +3,7 @@ import pathlib
 import shutil
 import signal
 import subprocess
+import sys
 import time
 import unittest
 
@@ -24,13 +25,15 @@ stage_docs() { true; }
 class Stages(CloneCase):
     def setUp(self):
         super().setUp()
-        shutil.copy(ROOT / "dev", self.root)
+        for name in ("dev", ".python-version"):
+            shutil.copy(ROOT / name, self.root)
         shutil.copytree(ROOT / "tools", self.root / "tools", ignore=shutil.ignore_patterns("__pycache__", "last_passed", "tests"))
         self.write({"tests/integration/waiting.py": (ROOT / "tests/integration/waiting.py").read_text()})
         tests = "".join(f'add_test({name} /bin/sh -c "cd ../..; echo {name} >>build/ran; . ./{name}.sh")\n' for name in "ab")
         self.first = self.commit({".gitignore": "build\n__pycache__\n", "tools/dev/shared/stages.sh": STAGES, "tests/plan.toml": "",
                                   "build/asan/CTestTestfile.cmake": tests, "build/asan/build.ninja": "", "build/ran": "",
                                   "a.sh": "true\n", "b.sh": "true\n"})
+        (self.root / "build/venv").symlink_to(sys.prefix)  # creating one takes seconds
 
     def dev(self, *arguments, status=0):
         done = subprocess.run([self.root / "dev", *arguments], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
