@@ -26,7 +26,7 @@ void _ZSt21ios_base_library_initv() {}
 
 namespace {
 /// Older libraries leave that to their users.
-const std::ios_base::Init standard_streams;
+const std::ios_base::Init standard_streams;  // NOLINT(bugprone-throwing-static-initialization)
 }  // namespace
 
 #endif
