@@ -35,6 +35,9 @@ if(VARPULIS_CCACHE)
       ${CMAKE_COMMAND} -E env GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.top_pad=67108864:glibc.malloc.tcache_count=4096
       CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} CCACHE_NOHASHDIR=1 CCACHE_DEPEND=1 CCACHE_IGNOREOPTIONS=-Werror
       CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime ${VARPULIS_CCACHE})
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")  # behind a wrapper script, ccache would not share its precompiled headers between clones
+    list(INSERT CMAKE_CXX_COMPILER_LAUNCHER -1 CCACHE_COMPILERTYPE=gcc)
+  endif()
   if(VARPULIS_TARGET MATCHES "^macos")  # each release writes the compiler's wrapper script again
     list(INSERT CMAKE_CXX_COMPILER_LAUNCHER -1 CCACHE_COMPILERCHECK=content)
   endif()

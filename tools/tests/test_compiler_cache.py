@@ -1,6 +1,7 @@
 """The compiler cache, with the project's own CMake files."""
 import os
 import pathlib
+import shutil
 import subprocess
 
 from tools.tests.tree_case import TreeCase
@@ -21,3 +22,13 @@ class CompilerCache(TreeCase):
             self.command("ninja", "-C", self.root / "build", HEADER)
         counts = dict(line.split("\t") for line in self.command("ccache", "--print-stats").splitlines())
         self.assertEqual((counts["cache_miss"], counts["direct_cache_hit"]), ("1", "1"))
+
+    def test_a_new_build_reuses_the_precompiled_header_of_a_wrapped_compiler(self):
+        wrapper = self.root / "c++"
+        wrapper.write_text('#!/bin/sh\nexec g++ "$@"\n')
+        wrapper.chmod(0o755)
+        for _ in range(2):
+            self.command("cmake", "--preset", "demo", "-B", self.root / "build", f"-DCMAKE_CXX_COMPILER={wrapper}")
+            self.command("ninja", "-C", self.root / "build", HEADER)
+            shutil.rmtree(self.root / "build")
+        self.assertIn("direct_cache_hit\t1\n", self.command("ccache", "--print-stats"))
