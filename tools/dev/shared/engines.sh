@@ -2,7 +2,7 @@
 # versions that are too old, and a Go that is too old to build newer ones (docs/adr/0018-journals-in-jetstream.md).
 
 nats_version=v2.15.4
-etcd_version=v3.6.18  # 3.7 would change the directories of running clusters
+etcd_version=v3.6.18  # a later minor version needs a tested upgrade of the stored directories
 engines_go_version=go1.27.5
 
 # go_toolchain: fetches the Go of engines_go_version into GOMODCACHE, as a module that any Go can fetch and verify; prints its folder.

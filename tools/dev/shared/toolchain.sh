@@ -37,9 +37,8 @@ is_new_enough() {
 
 # Makes conda-forge's GCC use the headers and libraries of the distribution, and record no path of its own in what it links.
 wrap_gcc() {
-  local prefix=$1 triple command
+  local prefix=$1 triple specs command
   triple=$(uname -m)-conda-linux-gnu
-  local specs
   specs=$(dirname "$("$prefix/bin/$triple-gcc" -print-libgcc-file-name)")/specs
   rm -f "$specs"  # it may be a hard link into micromamba's cache
   { "$prefix/bin/$triple-gcc" -dumpspecs; printf '*multilib:\n.:../lib:%s-linux-gnu ;\n\n' "$(uname -m)"; } >"$prefix/specs"
@@ -54,7 +53,7 @@ wrap_gcc() {
 install_tool() {
   local prefix=$tool_cache/$1-$2 packages commands=() command
   command -v micromamba >/dev/null ||
-    fail "$1 $2 or later is not on the PATH. Hint: install it, or install micromamba, with which ./dev gets it from conda-forge"
+    fail "${1/javac/mvn with javac} $2 or later is not on the PATH. Hint: install it, or install micromamba, with which ./dev gets it from conda-forge"
   case $1 in
     g++) prefix=$tool_cache/gcc-$2 packages=("gxx_impl_linux-$(uname -m | sed s/x86_//)=$2") ;;
     cmake) packages=("cmake=$2") commands=(cmake cpack ctest) ;;
@@ -100,7 +99,7 @@ install_missing_tools() {
     version=$(required_version "$tool")
     if [ "$tool" = python3 ]; then
       make_python_environment
-    elif ! is_new_enough "$tool" "$version"; then
+    elif ! is_new_enough "$tool" "$version" || { [ "$tool" = javac ] && ! command -v mvn >/dev/null; }; then
       install_tool "$tool" "$version"
     fi
     hash -r
