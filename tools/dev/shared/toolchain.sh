@@ -57,7 +57,7 @@ install_tool() {
   case $1 in
     g++) prefix=$tool_cache/gcc-$2 packages=("gxx_impl_linux-$(uname -m | sed s/x86_//)=$2") ;;
     cmake) packages=("cmake=$2") commands=(cmake cpack ctest) ;;
-    python3) packages=("python=$2" python-gil) commands=(python3 "python$2") ;;
+    python3) packages=("python=$2=*_cp${2/./}") commands=(python3 "python$2") ;;  # not the free-threaded build
     node) packages=("nodejs=$2") commands=(node npm npx) ;;
     javac) packages=("openjdk=$2" maven) commands=(java javac mvn) ;;
   esac
