@@ -1,5 +1,4 @@
 // email: mails to people, through a server that speaks SMTP.
-#include "connect/email_settings.h"
 #include "connect/email_sink.h"
 #include "connect/parameters.h"
 #include "connect/reach.h"
@@ -7,17 +6,12 @@
 namespace varpulis::connect {
 namespace {
 
-std::int64_t batch_delay_of(const catalog::ConnectorSettings& settings) {
-  const Result<EmailSettings> email = email_settings(settings);
-  return email ? std::chrono::nanoseconds(email->gather).count() : 0;
-}
-
 constexpr catalog::SinkSupport sinks = {.target = &target_of_email,
                                         .open = &open_email_sink,
                                         .batch_bytes = 0,
                                         .check = &check_email,
                                         .tells_people = true,
-                                        .batch_delay = &batch_delay_of};
+                                        .batch_delay = &batch_delay_of_email};
 
 }  // namespace
 

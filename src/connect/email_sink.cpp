@@ -190,6 +190,11 @@ Result<void> check_email(const catalog::ConnectorSettings& settings) {
   return {};
 }
 
+std::int64_t batch_delay_of_email(const catalog::ConnectorSettings& settings) {
+  const Result<EmailSettings> email = email_settings(settings);
+  return email ? std::chrono::nanoseconds(email->gather).count() : 0;
+}
+
 std::string target_of_email(const catalog::ConnectorSettings& settings) {
   std::string given;
   for (const std::string_view name : {"host", "port", "from", "to", "username", "subject"}) {

@@ -75,6 +75,7 @@ OpenedSink open_syslog_sink(const ConnectorSettings& settings, const SinkHost& /
 OpenedSink open_websocket_sink(const ConnectorSettings& settings, const SinkHost& /*host*/) { return no_network(settings.connector); }
 /// No program has permissions: they come with the server.
 std::shared_ptr<const varpulis_egress> egress_of_parts(std::shared_ptr<const net::Egress> /*egress*/) { return nullptr; }
+std::int64_t batch_delay_of_email(const ConnectorSettings& /*settings*/) { return 0; }
 std::string target_of_email(const ConnectorSettings& settings) { return settings.connector; }
 std::string target_of_http(const ConnectorSettings& settings) { return settings.connector; }
 std::string target_of_loaded(const ConnectorSettings& settings) { return settings.connector; }
