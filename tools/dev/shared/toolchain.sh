@@ -49,6 +49,17 @@ wrap_gcc() {
   done
 }
 
+# conda-forge's Java has its own trust store, which lacks the authorities of a local proxy.
+trust_local_authorities() {
+  local store=$1/lib/jvm/lib/security/cacerts file
+  cp "$store" "$store.new"  # the original may be a link
+  while read -r file; do
+    "$1/bin/keytool" -importcert -noprompt -keystore "$store.new" -storepass changeit -alias "$file" -file "$file" >&2 ||
+      fail "could not add $file to the trust store of Java. Hint: check that it is a PEM certificate"
+  done < <(find /usr/local/share/ca-certificates -name '*.crt' 2>/dev/null)
+  mv "$store.new" "$store"
+}
+
 # install_tool <tool> <version>
 install_tool() {
   local prefix=$tool_cache/$1-$2 packages commands=() command
@@ -67,6 +78,7 @@ install_tool() {
   micromamba create --yes --quiet --prefix "$prefix" --channel conda-forge "${packages[@]}" >&2 </dev/null ||
     fail "could not install ${packages[*]}. Hint: check that conda-forge is reachable"
   [ "$1" != g++ ] || wrap_gcc "$prefix"
+  [ "$1" != javac ] || trust_local_authorities "$prefix"
   for command in "${commands[@]}"; do ln -sf "$prefix/bin/$command" "$tool_cache/bin/"; done
 }
 
