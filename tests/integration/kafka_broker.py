@@ -117,9 +117,24 @@ class KafkaClient:
             done.result(60)
 
     def offsets(self, group: str, topic: str, partitions: int) -> list[int]:
-        from confluent_kafka import ConsumerGroupTopicPartitions, TopicPartition
+        from confluent_kafka import (
+            ConsumerGroupTopicPartitions,
+            KafkaError,
+            KafkaException,
+            TopicPartition,
+        )
         asked = ConsumerGroupTopicPartitions(group, [TopicPartition(topic, partition) for partition in range(partitions)])
-        return [place.offset for place in self.admin.list_consumer_group_offsets([asked])[group].result(60).topic_partitions]
+        starting = (KafkaError.COORDINATOR_LOAD_IN_PROGRESS, KafkaError.COORDINATOR_NOT_AVAILABLE, KafkaError.NOT_COORDINATOR)
+
+        def ask() -> Any:
+            try:
+                return self.admin.list_consumer_group_offsets([asked])[group].result(60)
+            except KafkaException as error:
+                if error.args[0].code() not in starting:
+                    raise
+                return None
+
+        return [place.offset for place in wait_until(ask, "the group coordinator").topic_partitions]
 
     def forget(self, group: str) -> None:
         """Its places are gone, as when they expire."""
