@@ -75,7 +75,9 @@ class Loader {
   vpl::Program parse(std::uint32_t file) {
     const std::string_view text = into_.sources.text(file);
     parser_options_.file = file;
-    vpl::Program program = sql::is_sql(text) ? sql::translate(text, file, into_.diagnostics, streams_)
+    const sql::Options of_sql{.other_streams = streams_,
+                              .input_ends = options_.input_ends.value_or(options_.purpose == sema::Purpose::simulate)};
+    vpl::Program program = sql::is_sql(text) ? sql::translate(text, file, into_.diagnostics, of_sql)
                                              : vpl::parse(text, parser_options_, into_.diagnostics);
     for (const vpl::Statement& statement : program.statements) {
       if (const auto* stream = std::get_if<vpl::StreamDeclaration>(&statement.node))

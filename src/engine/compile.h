@@ -18,6 +18,9 @@ inline constexpr std::size_t import_depth_max = 10;
 
 struct CompileOptions {
   sema::Purpose purpose = sema::Purpose::run;
+  /// Whether the events come from files or frames. SQL then opens no connectors, and emits final rows instead of
+  /// updates. None: only for Purpose::simulate.
+  std::optional<bool> input_ends = std::nullopt;
   /// Reads an imported file. Paths are as written, joined to the folder of the importing file; null: imports are errors.
   std::function<Result<std::string>(const std::string& path)> read_file;
   sema::Outside outside = {};

@@ -84,11 +84,10 @@ Result<void> check_shared_tables(const plan::Plan& plan, const plan::Plan& other
 }
 
 Result<void> check_unbounded_input(const plan::Plan& plan) {
-  if (plan.sql.finite_stream.empty()) return {};
+  if (plan.sql.finite_construct.empty()) return {};
   return Error(ErrorCode::invalid_argument,
-               fmt::format("the final ORDER BY of {} requires finite input, but live input does not end. Hint: remove "
-                           "ORDER BY, or run the query on files",
-                           plan.sql.finite_stream));
+               fmt::format("{} requires finite input, but live input does not end. Hint: {}, or run the query on files",
+                           plan.sql.finite_construct, plan.sql.finite_hint));
 }
 
 }  // namespace varpulis::live

@@ -108,13 +108,17 @@ struct SqlTable {
   std::string type;
   bool any_case = false;         // events may spell the type in any ASCII case
   std::string time_column = {};  // may be marked (data/any_case.h); empty: no query names one
+  std::string time_format = {};  // as in `@time(format:)`; empty: any
+  bool is_time_optional = false;  // input without the time column is processed in arrival order
 };
 
 /// What the SQL of a program requires of the input.
 struct SqlInput {
   std::vector<SqlTable> tables;
   bool needs_time_order = false;  // some query names a time column
-  std::string finite_stream;      // a stream with a final ORDER BY; empty: none
+  /// Why the program has results only when its input ends, as in "a final ORDER BY in Query"; empty: it does not.
+  std::string finite_construct;
+  std::string finite_hint;  // how to avoid the construct
 };
 
 /// The fields that a program treats as durations, by the event type or stream that it reads them from.

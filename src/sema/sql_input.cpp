@@ -89,16 +89,19 @@ class SqlInputBinding {
     table(source.text).any_case = source.any_case;
     if (query.time_column) {
       sql_.needs_time_order = true;
+      reading_ = query.time_reading;
       select_time(source.text, resolve_sql_column(analysis_, analysis_.shape_of(source.text), *query.time_column),
                   *query.time_column);
     }
     if (!query.needs_finite_input) return;
-    sql_.finite_stream = stream.name;
+    const vpl::FiniteConstruct& construct = *query.needs_finite_input;
+    sql_.finite_construct = fmt::format("{} in {}", construct.name, stream.name.substr(0, stream.name.find('#')));
+    sql_.finite_hint = construct.hint;
     if (!live_.contains(stream.name) || analysis_.options.purpose == Purpose::simulate) return;
     analysis_
-        .error(code::operator_argument, *query.needs_finite_input,
-               "a final ORDER BY requires finite input, but this query reads a connector")
-        .help = "remove ORDER BY, or run the query on files";
+        .error(code::operator_argument, construct.at,
+               fmt::format("{} requires finite input, but this query reads a connector", construct.name))
+        .help = construct.hint + ", or run the query on files";
   }
 
   SqlTable& table(const std::string& type) {
@@ -137,6 +140,8 @@ class SqlInputBinding {
     if (column.empty()) column = is_declared ? event->time->field : field;
     if (may_be_same_column(column, field)) {
       if (!data::is_any_case(field)) column = field;
+      if (!reading_.format.empty()) table(type).time_format = reading_.format;
+      table(type).is_time_optional = reading_.is_optional;
       return;
     }
     analysis_
@@ -181,6 +186,7 @@ class SqlInputBinding {
 
   Analysis& analysis_;
   SqlInput& sql_;
+  vpl::TimeReading reading_;  // of the time column that is being traced
   Table<const BoundStream*> earlier_;
   Table<WatermarkBound> bounds_;   // what the readers of a type or stream inherit
   std::set<std::string> live_;     // types and streams that connectors feed

@@ -118,9 +118,7 @@ Expression parse_call(TokenCursor& in, Expression::Semantics semantics = Express
   in.expect(")");
   if (in.at("FILTER (")) parse_filter(in, call);
   in.reject_any({"WITHIN GROUP"}, "remove it; rows are aggregated in time order");
-  in.reject_any(
-      {"OVER", "IGNORE NULLS", "RESPECT NULLS"},
-      "use PREV or a running aggregate in MATCH_RECOGNIZE; in VPL, use `prev(x)`, a sliding `.window` or `.top`");
+  parse_over(in, call);
   return call;
 }
 

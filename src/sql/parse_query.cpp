@@ -1,10 +1,8 @@
-// Statements, SELECT and FROM.
+// SELECT and FROM.
 #include "sql/parser.h"
 
 namespace varpulis::sql {
 namespace {
-
-std::unique_ptr<Query> parse_query(TokenCursor& in);
 
 std::unique_ptr<Query> parse_subquery(TokenCursor& in) {
   if (!in.accept("(")) in.fail_expected("`(`");
@@ -32,26 +30,10 @@ Identifier parse_alias(TokenCursor& in) {
   return in.accept("AS") || is_implied ? in.name("an alias") : Identifier{};
 }
 
-TableAlias parse_column_names(TokenCursor& in, Identifier table) {
-  TableAlias alias{.name = std::move(table)};
-  if (alias.name.text.empty() || !in.accept("(")) return alias;
-  alias.columns = in.list([](TokenCursor& names) { return names.name("a column name"); });
-  in.expect(")");
-  return alias;
-}
-
 TableAlias parse_table_alias(TokenCursor& in) {
   reject_other_clauses(in);
   if (in.at_any({"( PARTITION BY", "( ORDER BY"}, 1) && !in.at("MATCH_RECOGNIZE")) in.fail_expected("MATCH_RECOGNIZE");
   return parse_column_names(in, parse_alias(in));
-}
-
-Identifier parse_table_name(TokenCursor& in) {
-  if (in.at_reserved_word() || !in.at_name())
-    in.fail_expected("a table name", "a table is an event type; for the input file orders.csv, write FROM orders");
-  if (in.at(".", 1))
-    in.reject("a qualified table name", "write only the table name, without a schema or file extension");
-  return in.name("a table name");
 }
 
 void parse_table(TokenCursor& in, From& from) {
@@ -164,6 +146,28 @@ NamedQuery parse_with_item(TokenCursor& in) {
   return {.alias = std::move(alias), .query = parse_subquery(in)};
 }
 
+}  // namespace
+
+TableAlias parse_column_names(TokenCursor& in, Identifier table) {
+  TableAlias alias{.name = std::move(table)};
+  if (alias.name.text.empty() || !in.accept("(")) return alias;
+  alias.columns = in.list([](TokenCursor& names) { return names.name("a column name"); });
+  in.expect(")");
+  return alias;
+}
+
+Identifier parse_table_name(TokenCursor& in) {
+  if (in.at_reserved_word() || !in.at_name())
+    in.fail_expected("a table name", "a table is an event type; for the input file orders.csv, write FROM orders");
+  Identifier name = in.name("a table name");
+  while (in.accept(".")) {
+    if (in.at_any({"CSV", "TSV", "JSON", "JSONL", "PARQUET"}))
+      in.reject("a file name as a table name", "write the name without its extension, and pass the file as input");
+    name = in.name("a table name");
+  }
+  return name;
+}
+
 std::unique_ptr<Query> parse_query(TokenCursor& in) {
   auto query = std::make_unique<Query>();
   if (in.accept("WITH")) query->with = in.list(parse_with_item);
@@ -184,49 +188,6 @@ std::unique_ptr<Query> parse_query(TokenCursor& in) {
   query->limit = parse_limit(in);
   reject_other_clauses(in);
   return query;
-}
-
-NamedQuery parse_statement(TokenCursor& in) {
-  NamedQuery statement{.at = in.peek().at};
-  if (in.accept("CREATE")) {
-    for (const std::string_view option : {"OR REPLACE", "TEMPORARY", "TEMP", "MATERIALIZED"}) in.accept(option);
-    if (in.at_name() && !in.at("VIEW")) in.reject("CREATE " + in.peek().text, statement_alternative("CREATE"));
-    in.expect("VIEW");
-    in.accept("IF NOT EXISTS");
-    statement.alias = parse_column_names(in, parse_table_name(in));
-    in.expect("AS");
-  }
-  if (const std::string_view help = statement_alternative(in.peek().text); !help.empty())
-    in.reject(in.peek().text, help);
-  statement.query = parse_query(in);
-  statement.at = in.since(statement.at);
-  if (!in.at(Token::Kind::end) && !in.at(";")) in.fail_expected("`;` or the end of the query");
-  return statement;
-}
-
-}  // namespace
-
-std::string_view statement_alternative(std::string_view word) {
-  if (is_among(word, {"CREATE", "ALTER", "DROP", "USE", "SET", "GRANT", "BEGIN", "DECLARE"}))
-    return "tables are event types and need no definition; declare events and connectors in a VPL program that imports "
-           "this file";
-  if (is_among(word, {"INSERT", "UPDATE", "DELETE", "MERGE", "TRUNCATE", "COPY"}))
-    return "to write results, define a view, import it in VPL and add `stream Out = my_view .to(Sink)`";
-  if (is_among(word, {"EXPLAIN", "DESCRIBE", "SHOW"})) return "run `varpulis explain` on a query to see its plan";
-  return word == "VALUES" ? "put the rows into a CSV file, and pass it as the input" : "";
-}
-
-std::vector<NamedQuery> parse_statements(TokenCursor& in) {
-  std::vector<NamedQuery> statements;
-  std::size_t count = 0;
-  while (count == 0 || !in.at(Token::Kind::end)) {
-    if (in.accept(";")) continue;
-    if (!in.check_limit(++count, program_queries_max, "statements")) break;
-    NamedQuery statement = parse_statement(in);
-    if (in.has_failed()) in.recover();
-    else statements.push_back(std::move(statement));
-  }
-  return statements;
 }
 
 }  // namespace varpulis::sql

@@ -10,6 +10,14 @@ namespace varpulis::sql {
 /// The hint for an unsupported statement that starts with this upper-case word; empty for other words.
 [[nodiscard]] std::string_view statement_alternative(std::string_view word);
 
+[[nodiscard]] std::unique_ptr<Query> parse_query(TokenCursor& in);
+/// Of a qualified name, the last part.
+[[nodiscard]] Identifier parse_table_name(TokenCursor& in);
+/// The optional list of columns after the name of a table.
+[[nodiscard]] TableAlias parse_column_names(TokenCursor& in, Identifier table);
+/// What may follow the arguments of a call: IGNORE NULLS, RESPECT NULLS and OVER.
+void parse_over(TokenCursor& in, Expression& call);
+
 [[nodiscard]] Expression parse_expression(TokenCursor& in);
 [[nodiscard]] Expression parse_operand(TokenCursor& in);
 /// An expression without comparisons and logical operators.

@@ -17,7 +17,7 @@ class QueryNames {
     for (const std::string& name : streams) taken_.insert(ascii_upper(name));
     for (const NamedQuery& statement : statements) {
       taken_.insert(ascii_upper(statement.alias.name.text));
-      reserve_tables(*statement.query);
+      for (const Identifier& table : tables_read(*statement.query)) taken_.insert(ascii_upper(table.text));
     }
   }
 
@@ -29,12 +29,6 @@ class QueryNames {
   }
 
  private:
-  void reserve_tables(const Query& query) {
-    taken_.insert(ascii_upper(query.from.table.text));
-    if (query.from.subquery) reserve_tables(*query.from.subquery);
-    for (const NamedQuery& item : query.with) reserve_tables(*item.query);
-  }
-
   std::set<std::string> taken_;
   std::size_t count_ = 0;
 };
@@ -53,20 +47,11 @@ std::vector<View> declared_views(std::span<const NamedQuery> statements, Diagnos
   return views;
 }
 
-/// A final `.select` becomes the `.emit`, unless it has a field that `.emit` reserves.
-void emit_rows(vpl::StreamDeclaration& stream) {
-  vpl::Call* const last = stream.links.empty() ? nullptr : &std::get<vpl::Call>(stream.links.back());
-  const auto is_reserved = [](const vpl::Argument& field) { return field.name->text == "context"; };
-  if (last != nullptr && last->name.text == "select" && std::ranges::none_of(last->arguments, is_reserved))
-    last->name.text = "emit";
-  else stream.links.emplace_back(nodes::operator_call("emit", {}, stream.name.at));
-}
-
 /// Empty after an error.
 std::vector<vpl::Statement> translate_statements(std::span<const NamedQuery> statements, QueryNames names,
                                                  FileTranslation& file) {
   std::vector<vpl::Statement> result;
-  std::vector<std::pair<std::size_t, const View*>> last_streams;
+  std::vector<std::tuple<std::size_t, const View*, Flow>> last_streams;
   std::size_t views = 0;
   for (const NamedQuery& statement : statements) {
     View* const view = statement.alias.name.text.empty() ? nullptr : &file.views[views++];
@@ -74,12 +59,12 @@ std::vector<vpl::Statement> translate_statements(std::span<const NamedQuery> sta
         view != nullptr ? vpl::Name{view->name.text, view->name.at} : vpl::Name{names.next(), statement.query->at};
     std::optional<Flow> flow = translate_statement(statement, name, file);
     if (!flow) return {};
-    if (view != nullptr) view->flow = std::move(flow);
+    if (view != nullptr) view->flow = flow;
     while (result.size() < file.streams.size()) result.emplace_back().at = statement.at;
-    last_streams.emplace_back(result.size() - 1, view);
+    last_streams.emplace_back(result.size() - 1, view, std::move(*flow));
   }
-  for (const auto& [stream, view] : last_streams) {
-    if (view == nullptr || !view->is_read) emit_rows(file.streams[stream]);
+  for (const auto& [stream, view, flow] : last_streams) {
+    if (view == nullptr || !view->is_read) emit_rows(file.streams[stream], flow);
   }
   for (std::size_t i = 0; i < result.size(); ++i) result[i].node = std::move(file.streams[i]);
   return result;
@@ -88,14 +73,15 @@ std::vector<vpl::Statement> translate_statements(std::span<const NamedQuery> sta
 }  // namespace
 
 vpl::Program translate(std::string_view text, std::uint32_t file, Diagnostics& diagnostics,
-                       std::span<const std::string> other_streams) {
+                       const Options& options) {
   const std::size_t errors = diagnostics.count(Severity::error);
   TokenCursor tokens(text, file, diagnostics);
   const std::vector<NamedQuery> statements = parse_statements(tokens);
-  FileTranslation translation{.diagnostics = diagnostics, .views = declared_views(statements, diagnostics)};
+  FileTranslation translation{
+      .diagnostics = diagnostics, .input_ends = options.input_ends, .views = declared_views(statements, diagnostics)};
   vpl::Program program;
   if (diagnostics.count(Severity::error) > errors) return program;
-  program.statements = translate_statements(statements, QueryNames(statements, other_streams), translation);
+  program.statements = translate_statements(statements, QueryNames(statements, options.other_streams), translation);
   for (const SourceSpan at : tokens.comments())
     program.comments.push_back({.text = std::string(text.substr(at.begin, at.size())), .at = at});
   return program;

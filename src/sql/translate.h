@@ -11,9 +11,14 @@ namespace varpulis::sql {
 /// Decides by the first tokens. False for every valid VPL program.
 [[nodiscard]] bool is_sql(std::string_view text);
 
-/// All spans refer to `text`, which is the file with the index `file`. Queries avoid the names of `other_streams`.
+struct Options {
+  std::span<const std::string> other_streams = {};  // queries avoid these names
+  bool input_ends = false;                          // see engine::CompileOptions
+};
+
+/// All spans refer to `text`, which is the file with the index `file`.
 /// After an error, the program is empty.
 [[nodiscard]] vpl::Program translate(std::string_view text, std::uint32_t file, Diagnostics& diagnostics,
-                                     std::span<const std::string> other_streams = {});
+                                     const Options& options = {});
 
 }  // namespace varpulis::sql

@@ -76,6 +76,9 @@ class QueryTranslation {
         std::ranges::find_if(file_.views, [&](const View& each) { return is_same_name(table, each.name); });
     if (view == file_.views.end()) {
       flow_ = {.relation = {.columns = {}, .is_open = true}, .table_stream = file_.streams.size()};
+      const auto declared =
+          std::ranges::find_if(file_.tables, [&](const DeclaredTable& each) { return is_same_name(table, each.name); });
+      if (declared != file_.tables.end()) return add_declared_table(*declared, table.at);
       start_stream({table.text, table.at, !table.is_quoted});
       return true;
     }
@@ -87,6 +90,24 @@ class QueryTranslation {
     flow_ = *view->flow;
     start_stream({view->name.text, table.at});
     return true;
+  }
+
+  bool add_declared_table(DeclaredTable& table, SourceSpan at) {
+    if (!std::exchange(table.is_read, true) && (table.connect || table.out_of_order)) {
+      start_stream({table.name.text, at});
+      file_.streams.back().is_sql = false;
+      if (table.connect) std::get<vpl::EventSource>(file_.streams.back().source.node).from = table.connect();
+      if (table.out_of_order) {
+        add(nodes::operator_call(
+            "watermark", nodes::list(nodes::argument("out_of_order", nodes::duration(*table.out_of_order, at))), at));
+      }
+      flow_.table_stream = file_.streams.size();
+    }
+    start_stream({table.name.text, at});
+    RowResolver rows(flow_, diagnostics_);
+    add(output({.at = at, .items = table.columns}, rows, false));
+    return !table.time_attribute ||
+           order_by_time({.kind = Expression::Kind::column, .at = at, .path = {*table.time_attribute}});
   }
 
   bool set_alias(const TableAlias& alias) {
@@ -179,7 +200,7 @@ class QueryTranslation {
     std::vector<vpl::Call> calls;
     if (sorts) {
       calls.push_back(translate_sort(query, flow_, resolver, diagnostics_));
-      file_.streams.back().needs_finite_input = query.order_at;
+      file_.streams.back().needs_finite_input = {"a final ORDER BY", "remove ORDER BY", query.order_at};
     } else if (query.limit) {
       vpl::Argument rows = nodes::argument(nodes::integer(*query.limit, query.at));
       calls.push_back(nodes::operator_call("limit", nodes::list(std::move(rows)), query.at));
@@ -217,6 +238,7 @@ class QueryTranslation {
                   fmt::format("an earlier query orders these rows by `{}`; use the same column", declared->text));
     }
     declared = vpl::Name{column.text, at, !column.is_quoted};
+    file_.streams[*flow_.table_stream].time_reading.is_optional = column.refers_to("proctime");
     flow_.time_column = column;
     for (Column& each : flow_.relation.columns) {
       each.is_event_time = each.origin && is_same_name(*each.origin, column);
@@ -283,6 +305,21 @@ class QueryTranslation {
 
 std::optional<Flow> translate_statement(const NamedQuery& statement, const vpl::Name& name, FileTranslation& file) {
   return QueryTranslation(name, file).run(statement);
+}
+
+/// A final `.select` becomes the `.emit`, unless it has a field that `.emit` reserves.
+void emit_rows(vpl::StreamDeclaration& stream, const Flow& /*flow*/) {
+  vpl::Call* const last = stream.links.empty() ? nullptr : &std::get<vpl::Call>(stream.links.back());
+  const auto is_reserved = [](const vpl::Argument& field) { return field.name->text == "context"; };
+  if (last != nullptr && last->name.text == "select" && std::ranges::none_of(last->arguments, is_reserved))
+    last->name.text = "emit";
+  else stream.links.emplace_back(nodes::operator_call("emit", {}, stream.name.at));
+}
+
+std::vector<Identifier> tables_read(const Query& query) {
+  std::vector<Identifier> tables = query.from.subquery ? tables_read(*query.from.subquery) : std::vector{query.from.table};
+  for (const NamedQuery& item : query.with) std::ranges::move(tables_read(*item.query), std::back_inserter(tables));
+  return tables;
 }
 
 }  // namespace varpulis::sql

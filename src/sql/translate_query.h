@@ -1,5 +1,6 @@
 #pragma once
 // One statement to a chain of streams. A query has one FROM, so a WITH item is inlined at most once.
+#include "sql/declared_table.h"
 #include "sql/flow.h"
 #include "sql/query_syntax.h"
 
@@ -14,7 +15,9 @@ struct View {
 /// What the statements of a file share.
 struct FileTranslation {
   Diagnostics& diagnostics;
+  bool input_ends = false;
   std::vector<vpl::StreamDeclaration> streams = {};
+  std::vector<DeclaredTable> tables = {};
   std::vector<View> views = {};
   std::size_t queries = 0, columns = 0;  // for the limits
 };
@@ -22,5 +25,11 @@ struct FileTranslation {
 /// Appends the streams of a statement, of which the last one is called `name`. None after an error.
 [[nodiscard]] std::optional<Flow> translate_statement(const NamedQuery& statement, const vpl::Name& name,
                                                       FileTranslation& file);
+
+/// Makes the last stream of a statement emit its rows, whose columns `flow` describes.
+void emit_rows(vpl::StreamDeclaration& stream, const Flow& flow);
+
+/// The names of all tables, views and WITH items that a query reads.
+[[nodiscard]] std::vector<Identifier> tables_read(const Query& query);
 
 }  // namespace varpulis::sql

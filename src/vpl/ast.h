@@ -225,14 +225,26 @@ struct TypeDeclaration { Name name; std::optional<Type> alias; std::vector<Field
 enum class VariableKind { let, var, constant };
 struct VariableDeclaration { VariableKind kind{}; Name name; std::optional<Type> type; Expression value; };
 struct FunctionDeclaration { Name name; std::vector<Field> parameters; std::optional<Type> result; Block body; };
+/// How a SQL query reads its time column.
+struct TimeReading {
+  std::string format;        // as in `@time(format:)`; empty: any
+  bool is_optional = false;  // input without the column is processed in arrival order
+};
+/// A SQL construct that has a result only when the input ends.
+struct FiniteConstruct {
+  std::string name;  // "a final ORDER BY"
+  std::string hint;  // how to avoid it
+  SourceSpan at;
+};
 struct StreamDeclaration {
   Name name;
   std::optional<Type> type;
   Source source;
   std::vector<Link> links;
   bool is_sql = false;
-  std::optional<Name> time_column = {};               // the column of the source that ORDER BY or DESCRIPTOR names
-  std::optional<SourceSpan> needs_finite_input = {};  // a final ORDER BY
+  std::optional<Name> time_column = {};  // the column of the source that ORDER BY or DESCRIPTOR names
+  TimeReading time_reading = {};
+  std::optional<FiniteConstruct> needs_finite_input = {};
   bool is_table = false;
 
   [[nodiscard]] std::string_view keyword() const { return is_table ? "table" : "stream"; }

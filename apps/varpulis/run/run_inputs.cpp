@@ -53,7 +53,7 @@ bool is_live(const Invocation& invocation) {
 
 bool sorts_input(const Invocation& invocation, const plan::Plan& plan) {
   if (invocation.has("order")) return invocation.text("order") == "time";
-  return plan.sql.needs_time_order && (!is_live(invocation) || !plan.sql.finite_stream.empty());
+  return plan.sql.needs_time_order && (!is_live(invocation) || !plan.sql.finite_construct.empty());
 }
 
 Result<std::unique_ptr<codec::EventReader>> open_files(const Invocation& invocation, const plan::Plan& plan,
