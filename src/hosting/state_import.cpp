@@ -5,6 +5,7 @@
 #include "hosting/local_transfer.h"
 #include "hosting/transfer.h"
 #include "live/identity.h"
+#include "live/message_batch.h"
 #include "os/text_file.h"
 
 namespace varpulis::hosting {
