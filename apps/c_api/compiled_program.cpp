@@ -59,6 +59,7 @@ OutputFields output_fields(const engine::Compilation& compilation) {
 
 CompiledProgram compile_program(std::string source, const app::Invocation& options) {
   const engine::CompileOptions settings{.purpose = sema::Purpose::simulate,
+                                        .input_ends = options.has("finite"),
                                         .read_file = [](const std::string& path) { return os::read_file(path); },
                                         .outside = process_credentials(),
                                         .records_matches = options.has("matches")};

@@ -18,7 +18,9 @@ std::vector<app::Option> options_of_inputs() {
 
 const app::Command& declarations_of(OptionScope scope) {
   static const app::Command by_scope[] = {
-      {.options = {app::file_option("name", "Name of the program").or_default("<program>"), {.name = "matches"}}},
+      {.options = {app::file_option("name", "Name of the program").or_default("<program>"),
+                   {.name = "matches"},
+                   {.name = "finite"}}},
       {.options = app::plain_engine_options()},
       {.options = {app::choice_option("order", "ORDER", {"arrival", "time"}, "Processing order"),
                    {.name = "complete"}}},

@@ -115,7 +115,8 @@ VARPULIS_API void varpulis_buffer_free(varpulis_buffer* buffer);
 VARPULIS_API varpulis_status varpulis_set_plugin_directory(const char* directory);
 
 /// Resolves imports, `${env:NAME}` and `${file:PATH}`. Options: "name=FILE", for diagnostics and imports; "matches",
-/// to record matches. `report` may be null. On success and on VARPULIS_COMPILE_ERROR it receives a JSON object:
+/// to record matches; "finite", if the input will end, so that SQL emits final rows instead of updates.
+/// `report` may be null. On success and on VARPULIS_COMPILE_ERROR it receives a JSON object:
 /// `diagnostics` as in `varpulis check --format json`, their rendering as `text`, and `usage`, null after an error:
 /// - `fields`: by event type, the fields that are read, or null for all. `time_fields`: by type, the field of `@time`.
 /// - For SQL, `time_fields` has the time columns, `any_case` is true because names may differ in ASCII case, and

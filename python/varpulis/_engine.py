@@ -41,12 +41,12 @@ def read_source(source: Source) -> tuple[str, pathlib.Path | None]:
 class Program:
     """A compiled program, which engines and threads can share. `diagnostics` lists its warnings."""
 
-    def __init__(self, source: Source, *, matches: bool = False) -> None:
+    def __init__(self, source: Source, *, matches: bool = False, _finite: bool = False) -> None:
         text, path = read_source(source)
         self.source: str = text
         self.path: pathlib.Path | None = path
         self.records_matches = matches
-        native, encoded = _native.compile(text.encode(), option_list({"name": path, "matches": matches}))
+        native, encoded = _native.compile(text.encode(), option_list({"name": path, "matches": matches, "finite": _finite}))
         report = decode(encoded)
         self.diagnostics = [Diagnostic(**{field.name: found.get(field.name) for field in dataclasses.fields(Diagnostic)})
                             for found in report["diagnostics"]]
@@ -54,6 +54,16 @@ class Program:
             raise CompileError(report["text"].rstrip(), self.diagnostics)
         self._native = native
         self._usage: Usage = report["usage"]
+        self._fits_finite_input = _finite or not self._usage["any_case"]
+        self._finite: Program | None = None
+
+    def _for_finite_input(self) -> Program:
+        """SQL emits final rows on finite input and updates in an engine, so it is compiled for each."""
+        if self._fits_finite_input:
+            return self
+        if self._finite is None:
+            self._finite = Program(self, matches=self.records_matches, _finite=True)
+        return self._finite
 
     def engine(self, *, state: bytes | None = None, **options: object) -> Engine:
         """Creates an engine, optionally from the result of `Engine.save` of this or another version of the program.
@@ -183,7 +193,10 @@ def compile(source: Source, *, matches: bool = False) -> Program:
 
     `matches=True` records the events of each match, which costs time and memory. Raises `CompileError`.
     """
-    program = Program(source, matches=matches)
+    return _with_warnings(Program(source, matches=matches))
+
+
+def _with_warnings(program: Program) -> Program:
     for diagnostic in program.diagnostics:
         warn(str(diagnostic))
     return program
@@ -204,9 +217,9 @@ def run(source: Source, data: Data, *, event_type: str | None = None, time: Time
         **options: Input and engine options of `varpulis run`, such as `time_zone="Europe/Paris"` or `strict=True`.
     """
     if isinstance(source, Program) and (source.records_matches or not matches):
-        program = source
+        program = source._for_finite_input()
     else:
-        program = compile(source, matches=matches)
+        program = _with_warnings(Program(source, matches=matches, _finite=True))
     engine = program.engine(state=None, **{name: options.pop(name) for name in _ENGINE_OPTIONS if name in options})
     complete = is_in_memory(data)  # other streams may not fit in memory
     engine._feed(data, event_type, time, order, options, complete)

@@ -187,6 +187,7 @@ void InteractiveSession::take(const Json& command) {
 void InteractiveSession::use(std::string source) {
   engine::CompileOptions options;
   options.purpose = sema::Purpose::simulate;
+  options.input_ends = false;
   if (options_.uses_files) options.read_file = live::read_program;
   else
     options.outside.file = [](std::string_view /*path*/) -> Result<std::string> {

@@ -32,7 +32,7 @@ ProgramText program_text_of(const ProgramFiles& version) {
   const std::vector<ProgramFiles::File>& files = version.files;
   auto imports = std::make_shared<std::map<std::string, std::string>>();
   for (std::size_t i = 1; i < files.size(); ++i) imports->emplace(files[i].name, files[i].text);
-  return {.name = files.front().name, .text = files.front().text, .imports = std::move(imports)};
+  return {.name = files.front().name, .text = files.front().text, .imports = std::move(imports), .input_ends = false};
 }
 
 }  // namespace varpulis::live

@@ -40,6 +40,7 @@ struct Case {
   std::function<Result<std::unique_ptr<codec::EventReader>>(const plan::Plan& plan)> open_events;
   const catalog::Catalog& catalog;
   sema::Outside outside = {};
+  std::optional<bool> input_ends = std::nullopt;  // see engine::CompileOptions
 };
 
 }  // namespace varpulis::whynot

@@ -16,7 +16,11 @@ std::string edited(std::string_view text, std::uint32_t file, std::vector<Edit> 
 }  // namespace
 
 engine::Compilation compile(const Case& of, const engine::Compilation* original, const std::vector<Edit>& edits) {
-  engine::CompileOptions options{.purpose = sema::Purpose::simulate, .outside = of.outside, .records_matches = true, .explains = true};
+  engine::CompileOptions options{.purpose = sema::Purpose::simulate,
+                                 .input_ends = of.input_ends,
+                                 .outside = of.outside,
+                                 .records_matches = true,
+                                 .explains = true};
   options.read_file = [&](const std::string& path) -> Result<std::string> {
     for (std::uint32_t file = 1; original != nullptr && file < original->sources.size(); ++file) {
       if (original->sources.name(file) == path) return edited(original->sources.text(file), file, edits);

@@ -35,7 +35,7 @@ Result<int> run(const Invocation& invocation, Session& session) {
     return exit_fine;
   }
   VARPULIS_TRY(const std::string text, read_program(what));
-  const auto plan = load({.name = what, .text = text}, sema::Purpose::simulate, session);
+  const auto plan = load({.name = what, .text = text, .input_ends = false}, sema::Purpose::simulate, session);
   if (!plan) return exit_failed;
   return print_result(session, plan::explain(*plan) + promises_text(*plan, session.catalog));
 }

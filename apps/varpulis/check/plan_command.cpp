@@ -58,7 +58,7 @@ Result<int> run(const Invocation& invocation, Session& session) {
   std::vector<std::shared_ptr<const plan::Plan>> plans;
   for (const std::string& file : files) {
     VARPULIS_TRY(const std::string text, read_program(file));
-    const ProgramText program{.name = file, .text = text};
+    const ProgramText program{.name = file, .text = text, .input_ends = false};
     // The comparison prints the warnings.
     std::shared_ptr<const plan::Plan> quietly =
         events.empty() ? nullptr : compile(program, sema::Purpose::simulate, session).plan;

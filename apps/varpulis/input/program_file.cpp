@@ -37,6 +37,7 @@ engine::Compilation compile(const ProgramText& program, sema::Purpose purpose, c
   engine::CompileOptions options;
   options.records_matches = records_matches;
   options.purpose = purpose;
+  options.input_ends = program.input_ends;
   if (purpose != sema::Purpose::check) options.outside = outside_of(session);
   options.outside.answers = program.answers;
   options.read_file = [&program](const std::string& path) { return program.read_import(path); };
@@ -103,7 +104,8 @@ whynot::Case case_of(const ProgramText& program, decltype(whynot::Case::open_eve
           .read_file = [program](const std::string& path) { return program.read_import(path); },
           .open_events = std::move(open_events),
           .catalog = session.catalog,
-          .outside = std::move(outside)};
+          .outside = std::move(outside),
+          .input_ends = program.input_ends};
 }
 
 }  // namespace varpulis::app

@@ -8,9 +8,16 @@
 namespace varpulis::app {
 namespace {
 
+/// A session compiles its program for input that continues.
+ProgramText with_live_input(ProgramText program) {
+  program.input_ends = false;
+  return program;
+}
+
 whynot::Case history_case(const ProgramText& program, const interactive::EventHistory& history,
                           const Session& session) {
-  return case_of(program, [&](const plan::Plan&) { return history.open(); }, session, outside_of(session));
+  return case_of(
+      with_live_input(program), [&](const plan::Plan&) { return history.open(); }, session, outside_of(session));
 }
 
 struct TimelineSpectator final : whynot::Spectator {
@@ -32,7 +39,7 @@ Result<std::string> why_text(const std::string& stream, const ProgramText& progr
 
 Result<std::string> timelines_text(const ProgramText& program, const interactive::EventHistory& history,
                                    const Session& session) {
-  const engine::Compilation compilation = compile(program, sema::Purpose::simulate, session, true);
+  const engine::Compilation compilation = compile(with_live_input(program), sema::Purpose::simulate, session, true);
   if (compilation.plan == nullptr) {
     return Error(ErrorCode::invalid_argument,
                  "a file that the program depends on has changed. Hint: reload the program with `:load FILE`");

@@ -139,7 +139,8 @@ Result<Deployed> deploy_file(const Invocation& invocation, const std::string& pa
   if (!invocation.has("backfill")) return deploy(invocation, text, remote, {}, session);
   // The declarations determine how the files are read.
   const auto plan =
-      text.plan() ? text.plan() : load({.name = path, .text = text.text()}, sema::Purpose::simulate, session);
+      text.plan() ? text.plan()
+                  : load({.name = path, .text = text.text(), .input_ends = false}, sema::Purpose::simulate, session);
   if (!plan)
     return Error(ErrorCode::invalid_data,
                  path + " must compile on this host for --backfill. Hint: fix the errors above");

@@ -31,8 +31,11 @@ std::string short_name(const ProgramText& program) { return std::filesystem::pat
 }  // namespace
 
 Result<ProgramText> program_of(const Invocation& invocation, Session& session) {
-  if (invocation.has("expr")) return ProgramText{.name = "<expr>", .text = invocation.text("expr")};
-  return read_rules(invocation.text("file"), invocation, session);
+  Result<ProgramText> program = invocation.has("expr") ? ProgramText{.name = "<expr>", .text = invocation.text("expr")}
+                                                       : read_rules(invocation.text("file"), invocation, session);
+  // Also with a state directory: the end of the files closes all windows.
+  if (program) program->input_ends = !is_live(invocation);
+  return program;
 }
 
 ProgramRun::ProgramRun(const Invocation& invocation, ProgramText program, std::shared_ptr<const plan::Plan> plan,

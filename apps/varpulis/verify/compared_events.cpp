@@ -116,6 +116,7 @@ Result<whynot::Case> ComparedEvents::program(const std::string& path) {
   } else {
     VARPULIS_TRY(text, read_rules(path, invocation_, session_));
     if (recording_) text.answers = recording_->answers();
+    text.input_ends = !recording_;
   }
   const std::shared_ptr<const plan::Plan> plan = load(text, sema::Purpose::simulate, session_);
   if (!plan) return Error(ErrorCode::invalid_argument, fmt::format("cannot run {}. Hint: fix the errors above", path));

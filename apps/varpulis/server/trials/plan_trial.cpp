@@ -7,9 +7,9 @@ namespace {
 
 /// As for a run; where that takes credentials or a file, as for a check, which asks for neither.
 engine::Compilation compiled_for_plan(const Trial& trial, const std::string& text) {
-  engine::Compilation compilation = trial.compile(text, sema::Purpose::simulate);
+  engine::Compilation compilation = trial.compile(text, sema::Purpose::simulate, false);
   if (compilation.plan) return compilation;
-  return trial.compile(text, sema::Purpose::check);
+  return trial.compile(text, sema::Purpose::check, false);
 }
 
 }  // namespace

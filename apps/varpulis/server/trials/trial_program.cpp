@@ -16,9 +16,10 @@ sema::Outside Trial::outside() const {
   return engine::with_attached_files(server::outside_of_trial(files), running ? *running : std::string());
 }
 
-engine::Compilation Trial::compile(const std::string& text, sema::Purpose purpose) const {
-  return engine::compile(std::string(program_name), text, catalog,
-                         {.purpose = purpose, .read_file = &refuse_file, .outside = outside()});
+engine::Compilation Trial::compile(const std::string& text, sema::Purpose purpose, bool input_ends) const {
+  return engine::compile(
+      std::string(program_name), text, catalog,
+      {.purpose = purpose, .input_ends = input_ends, .read_file = &refuse_file, .outside = outside()});
 }
 
 engine::Compilation Trial::compile_to_run() const {

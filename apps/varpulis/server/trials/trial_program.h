@@ -24,7 +24,8 @@ struct Trial {
 
   /// The files of the tenant, and those uploaded with the pipeline that the request is about.
   [[nodiscard]] sema::Outside outside() const;
-  [[nodiscard]] engine::Compilation compile(const std::string& text, sema::Purpose purpose) const;
+  [[nodiscard]] engine::Compilation compile(const std::string& text, sema::Purpose purpose,
+                                            bool input_ends = true) const;
   /// `source`, for check_triable(): of a program with lookups it is not told what those lack in this process.
   [[nodiscard]] engine::Compilation compile_to_run() const;
   /// Empty: the client has not said it.
