@@ -30,6 +30,13 @@ class Frames(Program):
                      frame().to_dict("records"), {"TICKS": frame()}, frame().to_csv(index=False).encode()):
             self.assertEqual(highs(varpulis.run(RISES, data)), [2, 3], data)
 
+    def test_run_replaces_the_connectors_of_a_script(self):
+        script = """CREATE TABLE ticks (Price DOUBLE) WITH ('connector' = 'kafka', 'topic' = 'ticks', 'format' = 'json',
+          'properties.bootstrap.servers' = '127.0.0.1:1'); SELECT Price / 2 AS high FROM ticks ORDER BY Price"""
+        result = varpulis.run(varpulis.Program(script), frame())
+        self.assertEqual(highs(result), [0.5, 1, 1.5])
+        self.assertIn("replace the connectors", " ".join(result.warnings))
+
     def test_paths_and_text(self):
         path = self.path("rises.sql", RISES)
         for source in (path, pathlib.Path(path)):

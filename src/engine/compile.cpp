@@ -72,12 +72,22 @@ class Loader {
   }
 
  private:
+  /// The name decides only which errors are reported, because a server stores just the text.
+  [[nodiscard]] bool is_sql_file(std::uint32_t file) const {
+    const std::string_view text = into_.sources.text(file);
+    if (sql::is_sql(text)) return true;
+    if (!into_.sources.name(file).ends_with(".sql")) return false;
+    Diagnostics of_vpl;
+    static_cast<void>(vpl::parse(text, parser_options_, of_vpl));
+    return of_vpl.has_errors();
+  }
+
   vpl::Program parse(std::uint32_t file) {
     const std::string_view text = into_.sources.text(file);
     parser_options_.file = file;
     const sql::Options of_sql{.other_streams = streams_,
                               .input_ends = options_.input_ends.value_or(options_.purpose == sema::Purpose::simulate)};
-    vpl::Program program = sql::is_sql(text) ? sql::translate(text, file, into_.diagnostics, of_sql)
+    vpl::Program program = is_sql_file(file) ? sql::translate(text, file, into_.diagnostics, of_sql)
                                              : vpl::parse(text, parser_options_, into_.diagnostics);
     for (const vpl::Statement& statement : program.statements) {
       if (const auto* stream = std::get_if<vpl::StreamDeclaration>(&statement.node))

@@ -98,12 +98,15 @@ void check_sink_key(Analysis& analysis, const BoundSink& sink) {
   if (sink.for_alerts || (!is_kafka && sink.type != "kinesis")) return;
   const std::string_view parameter = is_kafka ? "key" : "partition_key";
   if (std::ranges::count(sink.parameters, parameter, &data::Map::Entry::first) > 0) return;
+  const bool is_sql = std::ranges::any_of(analysis.declarations.streams_in_order, [&](const auto* stream) {
+    return stream->is_sql && stream->name.at.file == sink.at.file;
+  });
+  const std::string option = is_sql ? "'key.fields' = 'FIELD'" : fmt::format("{}: \"FIELD\"", parameter);
   analysis
       .warning(sink_without_key, sink.at,
                fmt::format("sink `{}` has no `{}`, so the event type selects the {}", sink.connector, parameter,
                            is_kafka ? "partition" : "shard"))
-      .help =
-      fmt::format("add `{}: \"FIELD\"` with the field whose rows must stay in order, such as a customer ID", parameter);
+      .help = fmt::format("add `{}` with the field whose rows must stay in order, such as a customer ID", option);
 }
 
 }  // namespace

@@ -22,7 +22,13 @@ std::optional<std::int64_t> timer_duration(Analysis& analysis, const vpl::Expres
 
 void check_types(Analysis& analysis, std::span<const Read> reads) {
   const Declarations& declarations = analysis.declarations;
-  if (declarations.events.empty()) return;
+  // A SQL script may declare only some of its tables.
+  const auto is_sql_table = [&](const auto& event) {
+    return std::ranges::any_of(declarations.streams_in_order, [&](const vpl::StreamDeclaration* stream) {
+      return stream->is_sql && stream->name.at.file == event.second.node->name.at.file;
+    });
+  };
+  if (std::ranges::all_of(declarations.events, is_sql_table)) return;
   for (const Read& read : reads) {
     const bool known = declarations.events.contains(read.type) || declarations.streams.contains(read.type) ||
                        declarations.patterns.contains(read.type) || is_timer_type(declarations, read.type) ||

@@ -268,7 +268,7 @@ constexpr CodeDescription texts[] = {
      "quotes. Names that are reserved words or contain spaces use double quotes or backticks.",
      "", ""},
     {"E271", "unsupported SQL feature",
-     "Varpulis runs SELECT with MATCH_RECOGNIZE and time windows, and is not a general SQL engine. Use the\n"
+     "Varpulis runs streaming queries and Flink SQL scripts, and is not a general SQL engine. Use the\n"
      "alternative in the hint. To combine both languages, define a view with CREATE VIEW, and read it from a VPL\n"
      "program that has `import \"rules.sql\"`.",
      "", ""},

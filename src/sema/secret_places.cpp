@@ -5,6 +5,8 @@
 #include <span>
 
 #include "catalog/secret.h"
+#include "sql/embedded_sql.h"
+#include "sql/option_values.h"
 #include "sql/translate.h"
 #include "vpl/lexer.h"
 
@@ -116,19 +118,56 @@ class Search {
   std::vector<SecretPlace> places_;
 };
 
+/// The parts of the value of a SQL option. Only they are hidden, so that the script keeps its meaning.
+std::vector<catalog::SecretPart> secret_parts_of_option(std::string_view option, std::string_view value) {
+  if (option.ends_with("jaas.config")) {
+    std::vector<catalog::SecretPart> parts;
+    for (const sql::NamedValue& each : sql::login_values(value)) {
+      const std::string_view login = value.substr(each.begin, each.end - each.begin);
+      for (const catalog::SecretPart& part : catalog::secret_parts(nullptr, each.name, login))
+        parts.push_back({.begin = each.begin + part.begin, .end = each.begin + part.end});
+    }
+    return parts;
+  }
+  if (option.ends_with("user-info")) return catalog::secret_parts(nullptr, "password", value);
+  if (option.starts_with("key.")) option.remove_prefix(std::string_view("key.").size());  // of the message
+  std::string name(option);
+  std::ranges::replace(name, '.', '_');
+  return catalog::secret_parts(nullptr, name, value);
+}
+
+std::vector<SecretPlace> secret_places_of_sql(std::string_view text) {
+  std::vector<SecretPlace> places;
+  for (const sql::NamedValue& option : sql::option_values(text)) {
+    for (const auto& part : secret_parts_of_option(option.name, text.substr(option.begin, option.end - option.begin))) {
+      places.push_back({.begin = static_cast<std::uint32_t>(option.begin + part.begin),
+                        .end = static_cast<std::uint32_t>(option.begin + part.end)});
+    }
+  }
+  return places;
+}
+
 }  // namespace
 
 std::vector<SecretPlace> secret_places(std::string_view program, const catalog::Catalog& catalog) {
-  if (sql::is_sql(program)) return {};  // it has no connectors
+  if (sql::is_sql(program)) return secret_places_of_sql(program);
   Diagnostics ignored;
   const vpl::OffsetMap map;
   vpl::SyntaxErrors errors(ignored, map, 0);
-  return Search(program, vpl::lex(program, errors).tokens, catalog).run();
+  std::vector<SecretPlace> places = Search(program, vpl::lex(program, errors).tokens, catalog).run();
+  if (program.find(sql::EmbeddedSql::line_prefix) == std::string_view::npos) return places;
+  std::ranges::copy(secret_places_of_sql(program), std::back_inserter(places));
+  std::ranges::sort(places, {}, &SecretPlace::begin);
+  return places;
 }
 
 void hide_secrets(vpl::SourceMap& sources, const catalog::Catalog& catalog) {
   for (std::uint32_t file = 0; file < sources.size(); ++file) {
-    for (const SecretPlace& place : secret_places(sources.text(file), catalog)) sources.hide(file, place.begin, place.end);
+    const std::string_view text = sources.text(file);
+    std::vector<SecretPlace> places = secret_places(text, catalog);
+    if (places.empty() && sources.name(file).ends_with(".sql"))
+      places = secret_places_of_sql(text);  // it may be invalid
+    for (const SecretPlace& place : places) sources.hide(file, place.begin, place.end);
   }
 }
 

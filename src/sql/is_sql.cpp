@@ -21,6 +21,14 @@ bool may_declare_function(std::string_view text, std::string_view name) {
          text.find("import \"") != std::string_view::npos;
 }
 
+/// Statements whose first word alone is too common to indicate SQL.
+bool starts_script(const Token& first, const Token& second) {
+  if (first.text == "RESET") return second.kind == Token::Kind::string || second.text == ";";
+  return second.kind == Token::Kind::word &&
+         is_among(fmt::format("{} {}", first.text, second.text),
+                  {"EXECUTE STATEMENT", "EXECUTE INSERT", "ADD JAR", "REMOVE JAR", "LOAD MODULE", "UNLOAD MODULE"});
+}
+
 }  // namespace
 
 bool is_sql(std::string_view text) {
@@ -30,8 +38,9 @@ bool is_sql(std::string_view text) {
   Token first = lexer.next();
   while (first.kind == Token::Kind::symbol && is_among(first.text, {"(", ";"})) first = lexer.next();
   if (first.kind != Token::Kind::word) return text.starts_with("--");
-  if (!is_among(first.text, {"SELECT", "WITH"}) && statement_alternative(first.text).empty()) return false;
   const Token second = lexer.next();
+  if (!is_among(first.text, {"SELECT", "WITH"}) && statement_alternative(first.text).empty())
+    return starts_script(first, second);
   if (second.kind != Token::Kind::symbol) return first.text == "SELECT" || !lexer.has_failed();
   if (second.text != "(") return first.text == "SELECT" && !is_among(second.text, {":", ".", "[", "?", "="});
   const std::string_view written = text.substr(first.at.begin, first.at.size());

@@ -5,8 +5,6 @@
 
 namespace varpulis::sql {
 
-/// The statements that have no errors.
-[[nodiscard]] std::vector<NamedQuery> parse_statements(TokenCursor& in);
 /// The hint for an unsupported statement that starts with this upper-case word; empty for other words.
 [[nodiscard]] std::string_view statement_alternative(std::string_view word);
 

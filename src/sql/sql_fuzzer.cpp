@@ -1,16 +1,17 @@
 // libFuzzer target: any bytes give either streams or errors, and every position lies inside the text.
 #include "base/assert.h"
 #include "sql/embedded_sql.h"
+#include "sql/option_values.h"
 #include "sql/translate.h"
 #include "vpl/dump.h"
 
 namespace varpulis::sql {
 namespace {
 
-void check_translation(std::string_view text) {
+void check_translation(std::string_view text, bool input_ends) {
   (void)is_sql(text);
   Diagnostics diagnostics;
-  const vpl::Program program = translate(text, 0, diagnostics);
+  const vpl::Program program = translate(text, 0, diagnostics, {.input_ends = input_ends});
   for (const Diagnostic& diagnostic : diagnostics.all()) {
     VARPULIS_ASSERT(diagnostic.at.begin <= diagnostic.at.end && diagnostic.at.end <= text.size());
     VARPULIS_ASSERT(!diagnostic.message.empty());
@@ -19,6 +20,11 @@ void check_translation(std::string_view text) {
   vpl::SourceMap sources;
   sources.add("fuzz", std::string(text));
   VARPULIS_ASSERT(!vpl::dump_json(program, sources).empty());
+}
+
+void check_option_values(std::string_view text) {
+  for (const NamedValue& each : option_values(text)) VARPULIS_ASSERT(each.begin <= each.end && each.end <= text.size());
+  for (const NamedValue& each : login_values(text)) VARPULIS_ASSERT(each.begin <= each.end && each.end <= text.size());
 }
 
 /// Embedded SQL reads back unchanged, and its spans map to the same bytes.
@@ -40,7 +46,8 @@ void check_embedding(std::string_view text) {
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string_view text(reinterpret_cast<const char*>(data), size);
-  varpulis::sql::check_translation(text);
+  for (const bool input_ends : {false, true}) varpulis::sql::check_translation(text, input_ends);
+  varpulis::sql::check_option_values(text);
   varpulis::sql::check_embedding(text);
   return 0;
 }
