@@ -309,6 +309,11 @@ constexpr CodeDescription texts[] = {
      "key. The other\n"
      "rows are not affected. For a table from Kafka, the warning means that tombstones cannot be applied.",
      "", ""},
+    {"W271", "a part of a SQL script is ignored",
+     "The engine has no counterpart for this connector, option, hint or statement of Flink SQL. A table without a\n"
+     "connector is read from the program's input, such as the files on the command line, or printed. A note needs no\n"
+     "action; after a warning, the results can differ from those of Flink. See docs/guide/flink-sql.md.",
+     "", ""},
 };
 
 }  // namespace
