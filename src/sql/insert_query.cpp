@@ -41,11 +41,14 @@ Expression in_sink_format(Expression value, const ColumnType& type, TableConnect
 }
 
 /// The parts are escaped, so that different keys have different texts.
-NamedExpression joined_key(const std::vector<Identifier>& key, SourceSpan at) {
+NamedExpression joined_key(const TableDefinition& table, const std::vector<Identifier>& key, SourceSpan at) {
   Expression joined{.kind = Expression::Kind::call, .at = at, .text = "CONCAT"};
   for (const Identifier& name : key) {
     if (!joined.operands.empty()) joined.operands.push_back(string_constant("|", at));
-    Expression part = as_sink_text(field_reference(name.text, at));
+    Expression part = field_reference(name.text, at);
+    if (const ColumnDefinition* const column = table.find(name))
+      part = cast_to_column_type(std::move(part), column->type);
+    part = as_sink_text(std::move(part));
     joined.operands.push_back(replaced_in(replaced_in(std::move(part), "\\", "\\\\"), "|", "\\|"));
   }
   return {{.text = std::string(joined_key_field), .at = at, .is_quoted = true}, std::move(joined)};
@@ -109,7 +112,7 @@ NamedQuery insert_query(NamedQuery insert, InsertTarget target, bool is_read, Di
   auto outer = std::make_unique<Query>();
   outer->at = insert.query->at;
   outer->items = target_items(provided, target, is_read, diagnostics);
-  if (joins_key) outer->items.push_back(joined_key(target.connector->key, provided.name.at));
+  if (joins_key) outer->items.push_back(joined_key(*target.table, target.connector->key, provided.name.at));
   outer->from.subquery = std::move(insert.query);
   outer->from.alias = provided;
   return {.alias = {.name = provided.name, .columns = {}}, .query = std::move(outer), .at = insert.at};
