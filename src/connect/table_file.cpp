@@ -4,9 +4,11 @@
 #include <cctype>
 #include <filesystem>
 
+#include "catalog/sql_names.h"
 #include "catalog/table.h"
 #include "codec/utf8.h"
 #include "connect/table.h"
+#include "data/any_case.h"
 #include "input/opened_input.h"
 #include "table/file_key.h"
 #include "table/table.h"
@@ -27,6 +29,14 @@ class KeyedRows {
     else if (repeated_++ == 0) first_repeated_ = data::display(key);
   }
   [[nodiscard]] std::shared_ptr<const table::Table> rows() const { return rows_; }
+  [[nodiscard]] Result<void> check_unique() const {
+    if (repeated_ == 0) return {};
+    return Error(
+        ErrorCode::invalid_data,
+        fmt::format("key `{}` occurs in several rows, and a join with a file finds only one. Hint: compare more "
+                    "columns, or pass the file as input and join it by its name",
+                    first_repeated_));
+  }
   [[nodiscard]] std::string oddities() const { return key_oddities(missing_, repeated_, first_repeated_); }
 
  private:
@@ -46,9 +56,22 @@ data::Value key_of_fields(const data::Map& fields, std::span<const std::string> 
   return parts.size() == 1 ? parts.front() : data::Value::array(std::move(parts));
 }
 
+/// SQL names a column in any case.
+std::vector<std::string> spelled_as_in(const Table& source, std::span<const std::string> columns) {
+  std::vector<std::string> names(columns.begin(), columns.end());
+  const data::Map first = source.size() > 0 ? source.row(0) : data::Map();
+  for (std::string& name : names) {
+    const auto found = data::find_name(first.entries(), data::any_case_name(name), &data::Map::Entry::first);
+    if (found != first.entries().end()) name = found->first;
+  }
+  return names;
+}
+
 Result<catalog::TableFile> read_keyed_file(std::string bytes, const TablePath& file,
-                                           std::span<const std::string> key_columns) {
+                                           std::span<const std::string> written_keys, bool is_for_sql) {
   VARPULIS_TRY(const std::shared_ptr<const Table> source, Table::read(std::move(bytes), file));
+  const std::vector<std::string> key_columns =
+      is_for_sql ? spelled_as_in(*source, written_keys) : std::vector(written_keys.begin(), written_keys.end());
   for (const std::string& column : key_columns) VARPULIS_CHECK(source->check_columns(column, {}));
   KeyedRows keyed;
   std::vector<std::string_view> names;
@@ -63,6 +86,7 @@ Result<catalog::TableFile> read_keyed_file(std::string bytes, const TablePath& f
     }
     keyed.add(key_of_fields(fields, key_columns), names, values);
   }
+  if (is_for_sql) VARPULIS_CHECK(keyed.check_unique());
   // Keys are compared as strings, so their type does not matter.
   catalog::TableFile result{
       .rows = keyed.rows(), .content = nullptr, .warnings = source->warnings([&](const std::string& column) {
@@ -118,9 +142,11 @@ Result<catalog::TableFile> read_table_file(const catalog::ConnectorSettings& set
                                            std::span<const std::string> key_columns) {
   const TablePath file = table_path_of(settings, permissions);
   VARPULIS_TRY(std::string bytes, bytes_of(file));
+  const bool is_for_sql = settings.find(catalog::sql_prefix) != nullptr;
   auto content = file.content ? file.content : std::make_shared<const std::string>(bytes);
-  VARPULIS_TRY(catalog::TableFile result, key_columns.empty() ? read_list_file(std::move(bytes), file)
-                                                              : read_keyed_file(std::move(bytes), file, key_columns));
+  VARPULIS_TRY(catalog::TableFile result, key_columns.empty()
+                                              ? read_list_file(std::move(bytes), file)
+                                              : read_keyed_file(std::move(bytes), file, key_columns, is_for_sql));
   // A failed export would otherwise look like a list on which nothing is.
   if (result.rows->size() == 0) result.warnings.emplace_back("the table has no rows");
   result.content = std::move(content);

@@ -1,6 +1,7 @@
 #include "sema/bind_file_table.h"
 
 #include "base/hinted_message.h"
+#include "catalog/sql_names.h"
 #include "catalog/table.h"
 #include "data/fingerprint.h"
 #include "sema/bind_connector.h"
@@ -47,8 +48,9 @@ void read_file_table(Analysis& analysis, const TableSymbol& symbol, const vpl::F
   table.file = std::make_shared<const table::Table>();
   const std::size_t errors = analysis.errors;
   const std::vector<std::string> key_columns = key_columns_of(node, &analysis);
-  const std::optional<catalog::ConnectorSettings> settings = bind_table_file(analysis, source, node.source.at);
+  std::optional<catalog::ConnectorSettings> settings = bind_table_file(analysis, source, node.source.at);
   if (!settings || analysis.errors > errors || analysis.options.purpose == Purpose::check) return;
+  if (node.is_sql) settings->parameters.emplace_back(catalog::sql_prefix, data::Value::boolean(true));
   Result<catalog::TableFile> file = analysis.catalog.connector("file")->lookups->read_table(
       *settings, analysis.options.outside.permissions, key_columns);
   if (!file) {

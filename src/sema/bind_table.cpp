@@ -196,9 +196,10 @@ void bind_table(Analysis& analysis, Pipeline& pipeline, const TableClauses& clau
 
 bool aggregates_table(const Declarations& declarations, const vpl::StreamDeclaration& stream) {
   const auto* const source = std::get_if<vpl::EventSource>(&stream.source.node);
-  if (stream.is_sql || source == nullptr || source->from || !declarations.tables.contains(source->step.type.text) ||
-      is_pattern_stream(declarations, stream))
-    return false;
+  if (source == nullptr || source->from || is_pattern_stream(declarations, stream)) return false;
+  // To SQL, a table of VPL is the stream of its changes.
+  const auto table = declarations.tables.find(source->step.type.text);
+  if (table == declarations.tables.end() || (stream.is_sql && !table->second.node->is_sql)) return false;
   for (const vpl::Link& link : stream.links) {
     const auto* const call = std::get_if<vpl::Call>(&link);
     if (call == nullptr || call->name.text == "window" || call->name.text == "process") break;

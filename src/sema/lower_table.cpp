@@ -1,7 +1,9 @@
 #include "sema/lower_table.h"
 
 #include "base/name.h"
+#include "data/any_case.h"
 #include "expr/table_site.h"
+#include "sema/sql_names.h"
 
 namespace varpulis::sema {
 namespace {
@@ -61,6 +63,12 @@ void check_key_width(Analysis& analysis, const TableSymbol& table, const vpl::Ex
       .help = fmt::format("list them in the order of `.key`: `{}[[a, b]]`", written_name(table.node->name.text));
 }
 
+/// SQL may name the column of a file in any case.
+vpl::Name spelled_as_in(Analysis& analysis, const std::string& table, vpl::Name field) {
+  if (field.any_case) field.text = data::unmarked(resolve_sql_column(analysis, analysis.shape_of(table), field));
+  return field;
+}
+
 StaticType type_of_field(Analysis& analysis, const std::string& table, const vpl::Name& field) {
   const auto shape = analysis.stream_shapes.find(table);
   if (shape == analysis.stream_shapes.end()) return {};
@@ -74,7 +82,8 @@ StaticType type_of_field(Analysis& analysis, const std::string& table, const vpl
 
 const TableSymbol* table_meant(const Analysis& analysis, const Scope& scope, std::string_view name) {
   const auto found = analysis.declarations.tables.find(name);
-  if (found == analysis.declarations.tables.end() || analysis.binds_sql) return nullptr;
+  if (found == analysis.declarations.tables.end() || (analysis.binds_sql && !found->second.node->is_sql))
+    return nullptr;
   const bool is_hidden = (scope.locals != nullptr && scope.locals->find(name) != nullptr) ||
                          (scope.shape != nullptr && scope.shape->find(name) != nullptr);
   return is_hidden ? nullptr : &found->second;
@@ -89,15 +98,17 @@ std::optional<Typed> lower_table_lookup(Analysis& analysis, Scope& scope, const 
   check_key_width(analysis, *table, *written.key, key);
   const bool reads_input =
       !scope.in_function && !is_over_rows(scope) && (scope.locals == nullptr || scope.locals->entries.empty());
+  const std::optional<vpl::Name> field =
+      written.field == nullptr ? std::nullopt : std::optional(spelled_as_in(analysis, *name, *written.field));
   expr::TableSite site{.name = *name,
                        .file = analysis.bound.tables[table->index].file,
                        .read = {.table = table->index, .key = reads_input ? key.expression : nullptr},
                        .asks = written.asks,
-                       .field = written.field == nullptr ? std::string() : written.field->text};
+                       .field = field ? field->text : std::string()};
   if (!site.file && is_initializer(scope)) reject_in_initializer(analysis, table->index, expression.at);
   else if (!site.file) analysis.table_reads.push_back(site.read);
   StaticType type{written.asks == Asks::row ? StaticKind::map : StaticKind::boolean};
-  if (written.field != nullptr) type = type_of_field(analysis, *name, *written.field);
+  if (field) type = type_of_field(analysis, *name, *field);
   return Typed{expr::table_lookup(std::move(site), key.expression), type};
 }
 

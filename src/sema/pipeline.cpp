@@ -1,4 +1,5 @@
 #include "sema/pipeline.h"
+#include "catalog/sql_names.h"
 
 #include "catalog/key_fields.h"
 #include "sema/bind_row_pattern.h"
@@ -247,8 +248,10 @@ class PipelineBinding {
       for (const catalog::BoundArgument& argument : bound.arguments) timeouts.fields[argument.name] = pipeline_.argument_types[argument.name];
       return;
     }
+    const bool adds_fields =
+        descriptor.name.starts_with(catalog::sql_prefix) && spec != nullptr && spec->passes_event();
     const bool makes_fields =
-        descriptor.traits.open_arguments && descriptor.name != "sql.extend" &&
+        descriptor.traits.open_arguments && !adds_fields &&
         (descriptor.traits.open_kind == catalog::ParameterKind::aggregate ||
          (descriptor.traits.open_kind == catalog::ParameterKind::expression && !bound.arguments.empty()));
     if (makes_fields) {

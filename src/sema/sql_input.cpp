@@ -46,13 +46,15 @@ class SqlInputBinding {
       WatermarkBound inherited;
       for (const BoundInput& input : stream.inputs) {
         inherited = std::max(inherited, bounds_[input.type]);
-        if (live_.contains(input.type)) live_.insert(stream.name);
+        if (live_.contains(input.type) || live_.contains(input.type.substr(0, input.type.rfind("#changes"))))
+          live_.insert(stream.name);
         if (delayed_.contains(input.type)) delayed_.insert(stream.name);
       }
       if (const vpl::StreamDeclaration* const query = query_of(stream)) {
         bind_query(stream, *query);
-        if (inherited) add_watermark(stream, *inherited);
-        else use_event_time(stream);
+        const WatermarkBound own = watermark_bound_of(stream);
+        if (inherited > own) add_watermark(stream, *inherited);
+        else if (!own) use_event_time(stream);
       }
       // Results follow the time of the stream that computes them. A watermark would drop them as late.
       const bool has_results = std::ranges::any_of(stream.operators, catalog::depends_on_time_or_order);
@@ -84,15 +86,8 @@ class SqlInputBinding {
   }
 
   void bind_query(const BoundStream& stream, const vpl::StreamDeclaration& query) {
-    const vpl::Name& source = std::get<vpl::EventSource>(query.source.node).step.type;
-    check_read_once(source);
-    table(source.text).any_case = source.any_case;
-    if (query.time_column) {
-      sql_.needs_time_order = true;
-      reading_ = query.time_reading;
-      select_time(source.text, resolve_sql_column(analysis_, analysis_.shape_of(source.text), *query.time_column),
-                  *query.time_column);
-    }
+    if (const auto* const source = std::get_if<vpl::EventSource>(&query.source.node))
+      bind_source(source->step.type, query);
     if (!query.needs_finite_input) return;
     const vpl::FiniteConstruct& construct = *query.needs_finite_input;
     sql_.finite_construct = fmt::format("{} in {}", construct.name, stream.name.substr(0, stream.name.find('#')));
@@ -102,6 +97,16 @@ class SqlInputBinding {
         .error(code::operator_argument, construct.at,
                fmt::format("{} requires finite input, but this query reads a connector", construct.name))
         .help = construct.hint + ", or run the query on files";
+  }
+
+  void bind_source(const vpl::Name& source, const vpl::StreamDeclaration& query) {
+    check_read_once(source);
+    table(source.text).any_case = source.any_case;
+    sql_.needs_time_order = sql_.needs_time_order || query.time_column;
+    if (!query.time_column || query.time_column->text == sql_row_time) return;
+    reading_ = query.time_reading;
+    select_time(source.text, resolve_sql_column(analysis_, analysis_.shape_of(source.text), *query.time_column),
+                *query.time_column);
   }
 
   SqlTable& table(const std::string& type) {
@@ -178,7 +183,7 @@ class SqlInputBinding {
                                 .spec = analysis_.catalog.find_operator(call.name)->bind(call, analysis_.diagnostics),
                                 .at = stream.at});
     // A watermark over another stream cannot be sharded, so bypass one that only declares it.
-    const auto source = earlier_.find(stream.inputs.front().type);
+    const auto source = stream.inputs.size() == 1 ? earlier_.find(stream.inputs.front().type) : earlier_.end();
     if (source == earlier_.end() || source->second->inputs.size() > 1 || source->second->timer) return;
     const auto is_watermark = [&](const catalog::BoundOperator& each) { return each.name == call.name; };
     if (std::ranges::all_of(source->second->operators, is_watermark)) stream.inputs = source->second->inputs;

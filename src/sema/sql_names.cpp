@@ -107,7 +107,8 @@ std::vector<catalog::BoundOperator> bind_sql_operators(Analysis& analysis, Pipel
                                                        std::span<const vpl::Call* const> calls) {
   QueryNames names;
   // Decoders choose among the spellings of the time column by the same rule, but only the operator reports it.
-  if (const auto& time = analysis.declarations.streams.at(pipeline.stream)->time_column) names.all[time->text] = *time;
+  const vpl::StreamDeclaration& declaration = *analysis.declarations.streams.at(pipeline.stream);
+  if (const auto& time = declaration.time_column; time && time->text != sql_row_time) names.all[time->text] = *time;
   for (const vpl::Call* const call : calls) {
     for (const vpl::Argument& argument : call->arguments) {
       if (argument.value)
@@ -129,7 +130,7 @@ std::vector<catalog::BoundOperator> bind_sql_operators(Analysis& analysis, Pipel
       if (input.find(name) == nullptr) pipeline.shape.fields.erase(name);  // hidden from later streams
     }
   }
-  if (!input.closed) add_quoted_columns(names, operators, columns);
+  if (!input.closed && !declaration.is_table) add_quoted_columns(names, operators, columns);
   if (calls.empty() || (columns.empty() && !names.has_any_case)) return operators;
   operators.insert(operators.begin(), {.name = std::string(catalog::input_columns_name),
                                        .spec = catalog::input_columns(std::move(columns)),

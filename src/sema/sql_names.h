@@ -12,6 +12,9 @@ void resolve_sql_tables(vpl::Program& program, Diagnostics& diagnostics);
 /// The field of `shape` that a name means. Marked (data/any_case.h) if only the events can decide.
 [[nodiscard]] std::string resolve_sql_column(Analysis& analysis, const Shape& shape, const vpl::Name& name);
 
+/// As the time column of a query: the time that its input has anyway.
+inline constexpr std::string_view sql_row_time = "$rowtime";
+
 struct Pipeline;
 /// bind_operators() for a SQL stream, preceded by catalog::input_columns().
 [[nodiscard]] std::vector<catalog::BoundOperator> bind_sql_operators(Analysis& analysis, Pipeline& pipeline,

@@ -81,6 +81,9 @@ void append_canonical(const Expression& expression, std::string& to) {
     case Kind::call:
       if (expression.semantics == Expression::Semantics::final) to += "FINAL ";
       append_list(expression.operands, expression.text + (expression.is_distinct ? "(DISTINCT " : "("), to);
+      if (expression.over)
+        to += fmt::format("{} OVER ({})", expression.over->ignores_nulls ? " IGNORE NULLS" : "",
+                          window_text(*expression.over));
       break;
   }
 }
@@ -91,6 +94,18 @@ std::string canonical_text(const Expression& expression) {
   std::string text;
   append_canonical(expression, text);
   return text;
+}
+
+std::string window_text(const Over& over) {
+  std::string text;
+  append_list(over.partition_by, "PARTITION BY (", text);
+  for (const SortKey& key : over.order_by) {
+    text += fmt::format("{} {}{}{}", &key == over.order_by.data() ? " ORDER BY" : ",", canonical_text(key.value),
+                        key.is_descending ? " DESC" : "", key.has_nulls_first ? " NULLS FIRST" : "");
+  }
+  return text + fmt::format(" {} {} PRECEDING{}", over.counts_rows ? "ROWS" : "RANGE",
+                            over.preceding ? canonical_text(*over.preceding) : "UNBOUNDED",
+                            over.reaches_end ? " AND UNBOUNDED FOLLOWING" : "");
 }
 
 }  // namespace varpulis::sql

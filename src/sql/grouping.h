@@ -2,6 +2,8 @@
 // Names in a grouped query, before and after its window.
 #include <map>
 
+#include <span>
+
 #include "sql/window_clause.h"
 
 namespace varpulis::sql {
@@ -25,11 +27,17 @@ class GroupResolver final : public RowResolver {
       : RowResolver(flow, diagnostics), rows_(flow, window, diagnostics), window_(window), diagnostics_(diagnostics) {}
   [[nodiscard]] std::optional<Term> resolve(const Expression& expression, Type wanted) override;
   [[nodiscard]] Column lineage(const Expression& expression) override;
-  /// The operators that compute everything that was resolved.
-  [[nodiscard]] std::vector<vpl::Call> take_calls();
+  /// The keys are fields of the results, with the names of key_field().
+  void use_key_fields() { has_key_fields_ = true; }
+  [[nodiscard]] static std::string key_field(std::size_t key) { return "key " + std::to_string(key + 1); }
+
+  /// The aggregates that compute everything that was resolved; at least one.
+  [[nodiscard]] std::vector<vpl::Argument> take_aggregates(SourceSpan at);
+  /// The operators that compute them for each key in the windows of `window`.
+  [[nodiscard]] std::vector<vpl::Call> take_calls(vpl::Call window, std::span<const Expression* const> keys);
 
  private:
-  [[nodiscard]] Term bound_term(WindowBound bound, SourceSpan at) const;
+  [[nodiscard]] Term bound_term(WindowBound bound, SourceSpan at);
   [[nodiscard]] Term field(const Expression& value, Type wanted);
 
   UngroupedResolver rows_;
@@ -37,6 +45,7 @@ class GroupResolver final : public RowResolver {
   Diagnostics& diagnostics_;
   std::map<std::pair<std::string, Type>, Column> fields_;  // by canonical text and wanted type
   std::vector<vpl::Argument> arguments_;
+  bool has_key_fields_ = false;
 };
 
 }  // namespace varpulis::sql

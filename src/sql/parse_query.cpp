@@ -1,103 +1,8 @@
-// SELECT and FROM.
+// Queries: WITH, SELECT and UNION.
 #include "sql/parser.h"
 
 namespace varpulis::sql {
 namespace {
-
-std::unique_ptr<Query> parse_subquery(TokenCursor& in) {
-  if (!in.accept("(")) in.fail_expected("`(`");
-  std::unique_ptr<Query> query = in.nested(parse_query);
-  in.expect(")");
-  return query;
-}
-
-/// Rejects what may follow a table or a query in other engines.
-void reject_other_clauses(TokenCursor& in) {
-  if (in.at_any({"JOIN", "INNER", "LEFT", "RIGHT", "FULL", "CROSS", "NATURAL", "ASOF"}))
-    in.reject("JOIN", "in VPL, write `join(A, B) .on(A.id == B.id) .window(5m)`, or look up values with `.enrich`");
-  in.reject_any({"UNION"}, "define a view for each query, and combine them in VPL with `merge(A, B)`");
-  in.reject_any({"INTERSECT", "EXCEPT", "MINUS"}, "in VPL, use `join(A, B)` or `left_join(A, B)`");
-  in.reject_any({"WINDOW", "QUALIFY"}, "use TUMBLE, HOP or SESSION in FROM; in VPL, `.top` ranks the rows of a window");
-  in.reject_any({"PIVOT", "UNPIVOT"}, "use aggregates with FILTER, or `.process` in VPL");
-  in.reject_any({"OFFSET", "TABLESAMPLE"}, "select the rows with WHERE or LIMIT");
-  in.reject_any({"EMIT"}, "remove it; each result is emitted once, when it is final");
-}
-
-/// Empty if there is none.
-Identifier parse_alias(TokenCursor& in) {
-  const bool is_implied =
-      in.at_name() && !in.at_reserved_word() && !in.at_any({"GROUP", "ORDER", "LIMIT", "FETCH", "MATCH_RECOGNIZE"});
-  return in.accept("AS") || is_implied ? in.name("an alias") : Identifier{};
-}
-
-TableAlias parse_table_alias(TokenCursor& in) {
-  reject_other_clauses(in);
-  if (in.at_any({"( PARTITION BY", "( ORDER BY"}, 1) && !in.at("MATCH_RECOGNIZE")) in.fail_expected("MATCH_RECOGNIZE");
-  return parse_column_names(in, parse_alias(in));
-}
-
-void parse_table(TokenCursor& in, From& from) {
-  if (in.at_name() && in.at("(", 1)) {
-    in.reject(fmt::format("the table function {}", in.peek().text),
-              "use TUMBLE, HOP or SESSION; in VPL, `.process` expands rows, and `early:` emits cumulative windows");
-  }
-  if (in.at("(")) from.subquery = parse_subquery(in);
-  else from.table = parse_table_name(in);
-}
-
-std::vector<Expression> parse_session_keys(TokenCursor& in) {
-  const bool has_parentheses = in.accept("(");
-  std::vector<Expression> keys;
-  do { keys.push_back(parse_expression(in)); } while (!in.at_any({", DESCRIPTOR", ", TIMECOL =>"}) && in.accept(","));
-  in.check_limit(keys.size(), list_items_max, "items in a list");
-  if (has_parentheses) in.expect(")");
-  return keys;
-}
-
-/// Named arguments must be in the order of the parameters.
-void parse_window_intervals(TokenCursor& in, Expression& call) {
-  std::vector<std::string_view> parameters = {"SIZE", "OFFSET"};
-  if (call.text == "HOP") parameters.insert(parameters.begin(), "SLIDE");
-  if (call.text == "SESSION") parameters = {"GAP"};
-  for (const std::string_view parameter : parameters) {
-    if (!in.accept(",")) return;
-    if (in.at("=>", 1)) in.expect(fmt::format("{} =>", parameter));
-    call.operands.push_back(parse_interval(in));
-  }
-}
-
-void parse_window_function(TokenCursor& in, From& from) {
-  const Token& name = in.take();
-  WindowFunction window{.call = {.kind = Expression::Kind::call, .at = name.at, .text = name.text}};
-  in.expect("(");
-  in.accept("DATA =>");
-  in.accept("TABLE");
-  parse_table(in, from);
-  if (name.text == "SESSION" && in.accept("PARTITION BY")) window.partition_by = parse_session_keys(in);
-  in.expect(",");
-  in.accept("TIMECOL =>");
-  in.expect("DESCRIPTOR (");
-  window.call.operands.push_back(parse_expression(in));
-  in.expect(")");
-  parse_window_intervals(in, window.call);
-  in.expect(")");
-  from.window = std::move(window);
-}
-
-void parse_from(TokenCursor& in, From& from) {
-  const bool is_wrapped = in.accept("TABLE (");
-  if (in.at_any({"TUMBLE (", "HOP (", "SESSION ("})) parse_window_function(in, from);
-  else parse_table(in, from);
-  if (is_wrapped) in.expect(")");
-  from.alias = parse_table_alias(in);
-  if (in.at("MATCH_RECOGNIZE")) {
-    if (from.window)
-      in.reject("MATCH_RECOGNIZE directly over a window function", "aggregate the windows in a subquery");
-    from.match = std::make_unique<MatchRecognize>(parse_match(in));
-    from.match_alias = parse_table_alias(in);
-  }
-  if (in.at(",")) in.reject("a join of several tables", "in VPL, write `join(A, B) .on(A.id == B.id) .window(5m)`");
-}
 
 NamedExpression parse_select_item(TokenCursor& in) {
   NamedExpression item{.value = parse_expression(in)};
@@ -111,21 +16,24 @@ Expression parse_group_key(TokenCursor& in) {
   return parse_expression(in);
 }
 
-void parse_select(TokenCursor& in, Query& query) {
+void parse_select(TokenCursor& in, Query& query, std::vector<NamedWindow>& windows) {
   in.reject_any({"VALUES"}, statement_alternative("VALUES"));
   in.expect("SELECT");
-  in.reject_any({"DISTINCT"}, "use GROUP BY over a window, or `.distinct(key)` in VPL");
+  in.reject_any({"DISTINCT ON"}, "write QUALIFY ROW_NUMBER() OVER (PARTITION BY key ORDER BY time) = 1");
+  query.is_distinct = in.accept("DISTINCT");
   if (in.at(Token::Kind::number, 1)) in.reject_any({"TOP"}, "use LIMIT");
   if (!in.at_any({".", ","}, 1)) in.accept("ALL");
   query.items = in.list(parse_select_item);
   if (!in.accept("FROM")) in.fail_expected("`,` or FROM");
-  parse_from(in, query.from);
+  parse_from(in, query);
   if (in.accept("WHERE")) query.where = parse_expression(in);
   if (in.accept("GROUP")) {
     in.expect("BY");
     query.group_by = in.list(parse_group_key);
   }
   if (in.accept("HAVING")) query.having = parse_expression(in);
+  if (in.accept("WINDOW")) windows = parse_named_windows(in);
+  if (in.accept("QUALIFY")) query.qualify = parse_expression(in);
 }
 
 std::optional<std::int64_t> parse_limit(TokenCursor& in) {
@@ -146,48 +54,81 @@ NamedQuery parse_with_item(TokenCursor& in) {
   return {.alias = std::move(alias), .query = parse_subquery(in)};
 }
 
-}  // namespace
-
-TableAlias parse_column_names(TokenCursor& in, Identifier table) {
-  TableAlias alias{.name = std::move(table)};
-  if (alias.name.text.empty() || !in.accept("(")) return alias;
-  alias.columns = in.list([](TokenCursor& names) { return names.name("a column name"); });
-  in.expect(")");
-  return alias;
+/// `SELECT * FROM` a source that the caller sets.
+Query all_columns(SourceSpan at) {
+  Query query{.at = at};
+  query.items.push_back({.value = {.kind = Expression::Kind::star, .at = at}});
+  return query;
 }
 
-Identifier parse_table_name(TokenCursor& in) {
-  if (in.at_reserved_word() || !in.at_name())
-    in.fail_expected("a table name", "a table is an event type; for the input file orders.csv, write FROM orders");
-  Identifier name = in.name("a table name");
-  while (in.accept(".")) {
-    if (in.at_any({"CSV", "TSV", "JSON", "JSONL", "PARQUET"}))
-      in.reject("a file name as a table name", "write the name without its extension, and pass the file as input");
-    name = in.name("a table name");
+struct QueryTerm {
+  Query query;
+  std::vector<NamedWindow> windows = {};
+  bool is_in_parentheses = false;
+};
+
+QueryTerm parse_query_term(TokenCursor& in) {
+  QueryTerm term{.query = {.at = in.peek().at}, .is_in_parentheses = in.at("(")};
+  if (term.is_in_parentheses) {
+    term.query = all_columns(term.query.at);
+    term.query.from.subquery = parse_subquery(in);
+  } else {
+    parse_select(in, term.query, term.windows);
   }
-  return name;
+  return term;
+}
+
+Query as_operand(TokenCursor& in, QueryTerm term) {
+  apply_named_windows(in, term.windows, term.query);
+  return std::move(term.query);
+}
+
+/// UNION is `SELECT DISTINCT *` from UNION ALL.
+QueryTerm parse_unions(TokenCursor& in, QueryTerm first) {
+  Query all = all_columns(in.peek().at);
+  all.from.union_all.push_back(as_operand(in, std::move(first)));
+  for (std::size_t depth = 0; in.accept("UNION");) {
+    const bool keeps_duplicates = in.accept("ALL");
+    if (!keeps_duplicates) in.accept("DISTINCT");
+    if (keeps_duplicates && all.is_distinct) {
+      Query outer = all_columns(all.at);
+      outer.from.union_all.push_back(std::move(all));
+      all = std::move(outer);
+      in.check_limit(++depth, nesting_max, "nesting levels");
+    }
+    all.is_distinct = !keeps_duplicates;
+    all.from.union_all.push_back(as_operand(in, parse_query_term(in)));
+    in.check_limit(all.from.union_all.size(), list_items_max, "queries in a UNION");
+  }
+  return {.query = std::move(all)};
+}
+
+}  // namespace
+
+std::unique_ptr<Query> parse_subquery(TokenCursor& in) {
+  if (!in.accept("(")) in.fail_expected("`(`");
+  std::unique_ptr<Query> query = in.nested(parse_query);
+  in.expect(")");
+  return query;
 }
 
 std::unique_ptr<Query> parse_query(TokenCursor& in) {
-  auto query = std::make_unique<Query>();
-  if (in.accept("WITH")) query->with = in.list(parse_with_item);
-  query->at = in.peek().at;
-  if (in.at("(")) {
-    query->items.push_back({.value = {.kind = Expression::Kind::star, .at = query->at}});
-    query->from.subquery = parse_subquery(in);
-    if (query->with.empty() && (in.at(Token::Kind::end) || in.at_any({";", ")"})))
-      return std::move(query->from.subquery);
-  } else {
-    parse_select(in, *query);
-  }
+  std::vector<NamedQuery> with;
+  if (in.accept("WITH")) with = in.list(parse_with_item);
+  QueryTerm term = parse_query_term(in);
+  if (in.at("UNION")) term = parse_unions(in, std::move(term));
+  Query& query = term.query;
+  if (term.is_in_parentheses && with.empty() && (in.at(Token::Kind::end) || in.at_any({";", ")"})))
+    return std::move(query.from.subquery);
+  query.with = std::move(with);
   if (const SourceSpan keyword = in.peek().at; in.accept("ORDER")) {
     in.expect("BY");
-    query->order_at = in.since(keyword);
-    query->order_by = in.list(parse_sort_key);
+    query.order_at = in.since(keyword);
+    query.order_by = in.list(parse_sort_key);
   }
-  query->limit = parse_limit(in);
+  query.limit = parse_limit(in);
   reject_other_clauses(in);
-  return query;
+  return std::make_unique<Query>(as_operand(in, std::move(term)));
 }
 
 }  // namespace varpulis::sql

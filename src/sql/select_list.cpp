@@ -12,16 +12,33 @@ namespace {
 
 bool is_star_item(const NamedExpression& item) { return item.value.kind == Expression::Kind::star; }
 
+/// Whether `*` or `t.*` includes the unknown columns of the input.
+bool is_open_star(const NamedExpression& item, const Flow& input) {
+  return is_star_item(item) && input.relation.is_open &&
+         (item.value.path.empty() || is_same_name(item.value.path.front(), input.alias));
+}
+
+/// The known columns of `*` or `t.*`, except for those that are fields of an open relation already.
+void add_star_columns(const NamedExpression& star, const Flow& input, std::vector<NamedExpression>& items) {
+  const SourceSpan at = star.value.at;
+  for (const Column& column : input.relation.columns) {
+    const Identifier& table = column.table.text.empty() ? input.alias : column.table;
+    const bool is_meant = star.value.path.empty() ? !column.is_internal
+                                                  : is_same_name(star.value.path.front(), table) &&
+                                                        (!column.is_internal || !column.table.text.empty());
+    if (!is_meant || (input.relation.is_open && column.field.empty())) continue;
+    items.push_back({{.text = column.name, .at = at, .is_quoted = true}, reference_to(column, input, at)});
+  }
+}
+
 /// The items, all named, with the columns of a closed relation in place of `*`.
-std::vector<NamedExpression> expanded_items(const Query& query, const Relation& input, Diagnostics& diagnostics) {
+std::vector<NamedExpression> expanded_items(const Query& query, const Flow& input, Diagnostics& diagnostics) {
   std::vector<NamedExpression> items;
   for (const NamedExpression& item : query.items) {
     const Expression& value = item.value;
-    if (is_star_item(item) && !input.is_open) {
-      for (const Column& column : input.columns) {
-        const Identifier name{.text = column.name, .at = value.at, .is_quoted = true};
-        items.push_back({name, {.kind = Expression::Kind::column, .at = value.at, .path = {name}}});
-      }
+    if (is_star_item(item)) {
+      if (is_open_star(item, input)) items.push_back(item);
+      add_star_columns(item, input, items);
     } else if (items.emplace_back(item).name.text.empty()) {
       items.back().name.text =
           value.kind == Expression::Kind::column ? value.path.back().text : fmt::format("_col{}", items.size() - 1);
@@ -34,10 +51,23 @@ std::vector<NamedExpression> expanded_items(const Query& query, const Relation& 
   return items;
 }
 
-void check_star_qualifier(const Expression& star, const Identifier& table, Diagnostics& diagnostics) {
-  if (star.path.empty() || (star.path.size() == 1 && is_same_name(star.path.front(), table))) return;
+void check_star_qualifier(const Expression& star, const Flow& input, Diagnostics& diagnostics) {
+  const Identifier& table = input.alias;
+  const auto is_named = [&](const Identifier& each) {
+    return star.path.size() == 1 && is_same_name(star.path[0], each);
+  };
+  if (star.path.empty() || is_named(table) || std::ranges::any_of(input.joined_tables, is_named)) return;
   diagnostics.error(code::unknown_name, star.at, fmt::format("unknown table `{}`", star.path.back().text)).help =
       table.text.empty() ? "write `*`" : fmt::format("the table is named `{}` here", table.text);
+}
+
+Column selected(Column source, std::string name, Type type) {
+  source.name = std::move(name);
+  source.type = type;
+  source.table = {};
+  source.field.clear();
+  source.is_internal = false;
+  return source;
 }
 
 /// The fields of an event need different names, so the second `a` becomes `a_1`.
@@ -65,9 +95,8 @@ class SortKeyExpansion {
     return key;
   }
 
- private:
   void replace_names(Expression& part) {
-    if (is_aggregate(part)) return;
+    if (is_aggregate(part) || part.over) return;
     for (Expression& operand : part.operands) replace_names(operand);
     if (part.kind != Expression::Kind::column || part.path.size() > 1) return;
     const Expression* meant = nullptr;
@@ -83,6 +112,7 @@ class SortKeyExpansion {
     if (meant != nullptr) replace(part, *meant);
   }
 
+ private:
   void replace(Expression& part, const Expression& item) {
     if (copied_bytes_ > text_bytes_max) return;
     copied_bytes_ += item.at.size();
@@ -101,41 +131,82 @@ class SortKeyExpansion {
 TranslatedSelect translate_select(const Query& query, const Flow& input, RowResolver& resolver,
                                   Diagnostics& diagnostics) {
   for (const NamedExpression& item : query.items) {
-    if (is_star_item(item)) check_star_qualifier(item.value, input.alias, diagnostics);
+    if (is_star_item(item)) check_star_qualifier(item.value, input, diagnostics);
   }
-  const bool has_star = std::ranges::any_of(query.items, is_star_item);
-  if (has_star && query.items.size() == 1) return {.call = std::nullopt, .output = input.relation};
-  Relation output{.columns = {}, .is_open = has_star && input.relation.is_open};
-  if (output.is_open) output.columns = input.relation.columns;
+  if (query.items.size() == 1 && is_star_item(query.items[0]) && !input.relation.needs_projection)
+    return {.call = std::nullopt, .output = input.relation};
+  const auto is_open = [&](const NamedExpression& item) { return is_open_star(item, input); };
+  Relation output{.columns = {}, .is_open = std::ranges::any_of(query.items, is_open)};
+  for (const Column& column : input.relation.columns) {
+    if (output.is_open && column.field.empty() && !column.is_internal) output.columns.push_back(column);
+  }
   const std::size_t inherited = output.columns.size();
   std::vector<vpl::Argument> fields;
-  for (const NamedExpression& item : expanded_items(query, input.relation, diagnostics)) {
+  for (const NamedExpression& item : expanded_items(query, input, diagnostics)) {
     if (is_star_item(item)) continue;
     Term term = translate_term(item.value, resolver, diagnostics);
-    Column& column = output.columns.emplace_back(resolver.lineage(item.value));
-    column.name = item.name.text;
-    column.type = term.type;
+    Column& column = output.columns.emplace_back(selected(resolver.lineage(item.value), item.name.text, term.type));
     fields.push_back(nodes::argument(column.name, with_explicit_null(std::move(term))));
   }
   rename_duplicates(output.columns);
   for (std::size_t i = 0; i < fields.size(); ++i) fields[i].name->text = output.columns[inherited + i].name;
+  if (output.is_open && fields.empty()) return {.call = std::nullopt, .output = std::move(output)};
   return {nodes::operator_call(output.is_open ? "sql.extend" : "select", std::move(fields), query.at),
           std::move(output)};
 }
 
-vpl::Call translate_sort(const Query& query, const Flow& input, RowResolver& resolver, Diagnostics& diagnostics) {
-  SortKeyExpansion expansion(expanded_items(query, input.relation, diagnostics), resolver, diagnostics);
+void carry_updates(const Flow& flow, std::vector<vpl::Argument>& fields, SourceSpan at) {
+  if (!flow.updates) return;
+  for (const std::string& field : {flow.updates->key, flow.updates->withdrawn}) {
+    if (!field.empty()) fields.push_back(nodes::argument(field, nodes::name(field, at)));
+  }
+}
+
+Expression reference_to(const Column& column, const Flow& flow, SourceSpan at) {
+  Expression reference = column_named(column.name, at);
+  const Identifier& table = column.table.text.empty() ? flow.alias : column.table;
+  if (!flow.joined_tables.empty() && !table.text.empty()) reference.path.insert(reference.path.begin(), table);
+  return reference;
+}
+
+std::vector<SortKey> expanded_sort_keys(const Query& query, const Flow& input, const RowResolver& resolver,
+                                        Diagnostics& diagnostics) {
+  SortKeyExpansion expansion(expanded_items(query, input, diagnostics), resolver, diagnostics);
+  std::vector<SortKey> keys = query.order_by;
+  for (SortKey& key : keys) key.value = expansion.expand(std::move(key.value));
+  return keys;
+}
+
+Expression with_aliases_expanded(Expression condition, const Query& query, const Flow& input,
+                                 const RowResolver& resolver, Diagnostics& diagnostics) {
+  SortKeyExpansion(expanded_items(query, input, diagnostics), resolver, diagnostics).replace_names(condition);
+  return condition;
+}
+
+vpl::Expression sort_value(const Expression& key, Resolver& resolver, Diagnostics& diagnostics) {
+  Term term = translate_term(key, resolver, diagnostics);
+  if (term.type == Type::time_column) term = translate_term(key, resolver, diagnostics, Type::timestamp);
+  return with_explicit_null(std::move(term));
+}
+
+std::vector<vpl::Argument> sort_arguments(std::span<const SortKey> keys, Resolver& resolver, Diagnostics& diagnostics) {
   std::vector<vpl::Argument> arguments;
-  for (const SortKey& key : query.order_by) {
-    const Expression value = expansion.expand(key.value);
-    Term term = translate_term(value, resolver, diagnostics);
-    if (term.type == Type::time_column) term = translate_term(value, resolver, diagnostics, Type::timestamp);
-    arguments.push_back(
-        nodes::argument(key.has_nulls_first ? "nulls_first" : "nulls_last", with_explicit_null(std::move(term))));
+  for (const SortKey& key : keys) {
+    arguments.push_back(nodes::argument(key.has_nulls_first ? "nulls_first" : "nulls_last",
+                                        sort_value(key.value, resolver, diagnostics)));
     if (key.is_descending) arguments.back().order = vpl::SortOrder::descending;
   }
-  if (query.limit) arguments.push_back(nodes::argument("limit", nodes::integer(*query.limit, query.order_at)));
-  return nodes::operator_call("sql.sort", std::move(arguments), query.order_at);
+  return arguments;
+}
+
+vpl::Expression key_value(std::span<const Expression> parts, Resolver& resolver, Diagnostics& diagnostics,
+                          SourceSpan at) {
+  std::vector<vpl::Expression> values;
+  values.reserve(parts.size());
+  for (const Expression& part : parts)
+    values.push_back(with_explicit_null(translate_term(part, resolver, diagnostics)));
+  if (values.empty()) return nodes::boolean(true, at);
+  return values.size() == 1 ? std::move(values.front()) : nodes::array(std::move(values), at);
 }
 
 const Expression* by_position(const Expression& key, std::span<const NamedExpression> items, Diagnostics& diagnostics) {

@@ -3,11 +3,11 @@
 #include <set>
 
 #include "sql/codes.h"
-#include "sql/grouping.h"
 #include "sql/limits.h"
-#include "sql/select_list.h"
+#include "sql/translate_joins.h"
 #include "sql/translate_match.h"
-#include "sql/vpl_nodes.h"
+#include "sql/translate_select.h"
+#include "sql/window_clause.h"
 
 namespace varpulis::sql {
 namespace {
@@ -18,35 +18,44 @@ struct WithScope {
   const WithScope* outer = nullptr;
 };
 
-/// Works from the table outward. Each step returns false after an error, so that none causes further errors.
+/// Where a table or subquery is read.
+struct Reading {
+  const Query& query;
+  const WithScope& with;
+  std::size_t depth = 0;
+  std::span<const ColumnLimit> limits = {};
+};
+
+/// Works from the tables outward. Each step returns false or none after an error.
 class QueryTranslation {
  public:
-  QueryTranslation(const vpl::Name& name, FileTranslation& file)
-      : name_(name), file_(file), diagnostics_(file.diagnostics), checked_(diagnostics_.all().size()) {}
+  QueryTranslation(const vpl::Name& name, FileTranslation& file) : name_(name), file_(file), scope_(name, file) {}
 
   std::optional<Flow> run(const NamedQuery& statement) {
-    if (!add_query(*statement.query, nullptr) || !set_alias(statement.alias)) return std::nullopt;
-    file_.streams.back().name = name_;
-    return std::move(flow_);
+    std::optional<Chain> chain = translate(*statement.query, nullptr, 0, {});
+    if (!chain || !set_alias(*chain, statement.alias)) return std::nullopt;
+    if (chain->flow.stream + 1 != file_.streams.size()) chain->start_stream();
+    chain->stream().name = name_;
+    return std::move(chain->flow);
   }
 
  private:
-  bool add_query(const Query& query, const WithScope* outer) {
+  std::optional<Chain> translate(const Query& query, const WithScope* outer, std::size_t depth,
+                                 std::span<const ColumnLimit> limits) {
+    if (!check_limit(query, depth + 1, nesting_max, "nested subqueries and WITH references") ||
+        !check_limit(query, ++file_.queries, program_queries_max, "SELECT blocks") || !check_with(query))
+      return std::nullopt;
+    const WithScope with{query.with, outer};
+    const bool filters_rows = query.joins.empty() && !query.from.match && query.from.alias.columns.empty();
+    const std::vector<ColumnLimit> own_limits = filters_rows ? column_limits(query.where) : std::vector<ColumnLimit>();
+    std::optional<Chain> chain =
+        read(query.from, {query, with, depth + 1, own_limits}, !groups_by_table_function(query));
     // As in standard SQL, the order of a subquery matters only to its LIMIT.
-    const bool sorts = !query.order_by.empty() && (depth_ == 0 || query.limit);
-    if (!check_limit(query, ++depth_, nesting_max, "nested subqueries and WITH references") ||
-        !check_limit(query, ++file_.queries, program_queries_max, "SELECT blocks") || !check_with(query) ||
-        !add_from(query.from, {query.with, outer}))
-      return false;
-    if (grouping_cause(query) != nullptr) {
-      if (!add_groups(query, sorts)) return false;
-    } else {
-      RowResolver rows(flow_, diagnostics_);
-      add(filter(query.where, rows));
-      add(output(query, rows, sorts));
-    }
-    file_.columns += flow_.relation.columns.size();
-    return is_valid() && check_limit(query, file_.columns, program_columns_max, "columns");
+    SelectOptions options{.where = query.where, .sorts = depth == 0 || query.limit, .limits = limits};
+    if (!chain || !join_tables(*chain, {query, with, depth + 1}, options.where) || !add_select(*chain, query, options))
+      return std::nullopt;
+    file_.columns += chain->flow.relation.columns.size();
+    return check_limit(query, file_.columns, program_columns_max, "columns") ? std::move(chain) : std::nullopt;
   }
 
   bool check_with(const Query& query) {
@@ -54,252 +63,195 @@ class QueryTranslation {
     return std::ranges::all_of(query.with, [&](const NamedQuery& item) {
       const Identifier& name = item.alias.name;
       return names.insert(ascii_upper(name.text)).second ||
-             fail(code::invalid, name.at, fmt::format("WITH defines `{}` twice", name.text), "rename one of them");
+             scope_.fail(code::invalid, name.at, fmt::format("WITH defines `{}` twice", name.text),
+                         "rename one of them");
     });
   }
 
-  bool add_from(const From& from, const WithScope& scope) {
-    if (!(from.subquery ? add_query(*from.subquery, &scope) : add_table(from.table, scope))) return false;
-    flow_.alias = from.table;
-    return set_alias(from.alias) && (!from.match || (add_match(*from.match) && set_alias(from.match_alias)));
+  bool join_tables(Chain& chain, const Reading& reading, std::optional<Expression>& where) {
+    std::vector<JoinedTable> tables;
+    for (const Join& join : reading.query.joins) {
+      JoinedTable& table = tables.emplace_back();
+      if (join.right.file || join.right.unnest) continue;
+      if (join.as_of ? !read_versions(chain, join, reading, table) : !(table.rows = read(join.right, reading, true)))
+        return false;
+    }
+    return tables.empty() || add_joins(chain, reading.query, std::move(tables), where);
   }
 
-  bool add_table(const Identifier& table, const WithScope& innermost) {
-    for (const WithScope* scope = &innermost; scope != nullptr; scope = scope->outer) {
-      for (std::size_t i = 0; i < scope->items.size(); ++i) {
-        const NamedQuery& item = scope->items[i];
-        const WithScope earlier{scope->items.first(i), scope->outer};
-        if (is_same_name(table, item.alias.name)) return add_query(*item.query, &earlier) && set_alias(item.alias);
+  /// With finite input, processing time sees the final rows of a table, wherever its file is on the command line.
+  bool read_versions(const Chain& left, const Join& join, const Reading& reading, JoinedTable& to) {
+    const From& from = join.right;
+    const Expression time = join.as_of.value_or(Expression());
+    DeclaredTable* const table =
+        from.subquery || from.window || from.match ? nullptr : declared_table(from.table, reading.with);
+    const bool has_key = table != nullptr && !table->primary_key.empty(),
+               is_now = is_processing_time(left, time, table);
+    if (has_key && (!is_now || !file_.input_ends)) return (to.stored = table) != nullptr;
+    if (!is_now) {
+      return scope_.fail(code::unsupported, time.at,
+                         "FOR SYSTEM_TIME AS OF an event time needs a table with a primary key",
+                         "declare the table with CREATE TABLE, a PRIMARY KEY and WATERMARK FOR its time column");
+    }
+    to.rows = has_key ? read_by_primary_key(scope_, *table, from.table.at) : read(from, reading, true);
+    if (to.rows && has_key) to.rows->flow.alias = from.table;
+    return to.rows && (!has_key || set_alias(*to.rows, from.alias));
+  }
+
+  /// The column may be one of a table that has not been joined yet.
+  bool is_processing_time(const Chain& left, const Expression& time, const DeclaredTable* right) const {
+    const auto is_call = [](const Expression& value) {
+      return value.kind == Expression::Kind::call && value.text == "PROCTIME";
+    };
+    const auto is_arrival = [](const TableColumn& origin) { return origin.name.refers_to(arrival_column); };
+    if (is_call(time) || std::ranges::any_of(left.rows().lineage(time).origins, is_arrival)) return true;
+    const auto declares_it = [&](const DeclaredTable& table) {
+      return std::ranges::any_of(table.columns, [&](const NamedExpression& column) {
+        return time.kind == Expression::Kind::column && time.path.back().refers_to(column.name.text) &&
+               is_call(column.value);
+      });
+    };
+    const bool is_of_left = time.kind == Expression::Kind::column && !left.rows().lineage(time).origins.empty();
+    return !is_of_left && (right != nullptr ? std::ranges::any_of(file_.tables, declares_it) : false);
+  }
+
+  std::optional<Chain> read(const From& from, const Reading& reading, bool expands_windows) {
+    std::optional<Chain> chain = from.subquery ? translate(*from.subquery, &reading.with, reading.depth, reading.limits)
+                                 : !from.union_all.empty() ? read_union(from.union_all, reading)
+                                                           : read_table(from.table, reading);
+    if (!chain) return std::nullopt;
+    chain->flow.alias = from.table;
+    if (from.window && expands_windows && !add_window_columns(*chain, *from.window)) return std::nullopt;
+    const bool is_valid = set_alias(*chain, from.alias) &&
+                          (!from.match || (add_match(*chain, *from.match) && set_alias(*chain, from.match_alias)));
+    return is_valid ? std::move(chain) : std::nullopt;
+  }
+
+  std::optional<Chain> read_union(std::span<const Query> queries, const Reading& reading) {
+    std::vector<Chain> operands;
+    for (const Query& query : queries) {
+      std::optional<Chain> operand = translate(query, &reading.with, reading.depth, {});
+      if (!operand) return std::nullopt;
+      operands.push_back(std::move(*operand));
+    }
+    return union_all(std::move(operands), queries);
+  }
+
+  /// Null if the name is unknown, or means a view or a WITH item.
+  DeclaredTable* declared_table(const Identifier& name, const WithScope& innermost) {
+    const auto has_name = [&](const Identifier& other) { return is_same_name(name, other); };
+    for (const WithScope* with = &innermost; with != nullptr; with = with->outer) {
+      if (std::ranges::any_of(with->items, [&](const NamedQuery& item) { return has_name(item.alias.name); }))
+        return nullptr;
+    }
+    const auto table = std::ranges::find_if(file_.tables, has_name, &DeclaredTable::name);
+    return table == file_.tables.end() || std::ranges::any_of(file_.views, has_name, &View::name) ? nullptr : &*table;
+  }
+
+  std::optional<Chain> read_table(const Identifier& table, const Reading& reading) {
+    for (const WithScope* with = &reading.with; with != nullptr; with = with->outer) {
+      for (std::size_t i = 0; i < with->items.size(); ++i) {
+        const NamedQuery& item = with->items[i];
+        if (!is_same_name(table, item.alias.name)) continue;
+        const WithScope earlier{with->items.first(i), with->outer};
+        std::optional<Chain> chain =
+            translate(*item.query, &earlier, reading.depth,
+                      item.alias.columns.empty() ? reading.limits : std::span<const ColumnLimit>());
+        return chain && set_alias(*chain, item.alias) ? std::move(chain) : std::nullopt;
       }
     }
+    if (DeclaredTable* const declared = declared_table(table, reading.with))
+      return read_declared_table(scope_, *declared, reading.query, table.at);
     const auto view =
         std::ranges::find_if(file_.views, [&](const View& each) { return is_same_name(table, each.name); });
     if (view == file_.views.end()) {
-      flow_ = {.relation = {.columns = {}, .is_open = true}, .table_stream = file_.streams.size()};
-      const auto declared =
-          std::ranges::find_if(file_.tables, [&](const DeclaredTable& each) { return is_same_name(table, each.name); });
-      if (declared != file_.tables.end()) return add_declared_table(*declared, table.at);
-      start_stream({table.text, table.at, !table.is_quoted});
-      return true;
+      Chain chain(scope_, {.relation = {.columns = {}, .is_open = true}},
+                  source_named({table.text, table.at, !table.is_quoted}));
+      chain.flow.table_streams = {chain.flow.stream};
+      return chain;
     }
     if (!view->flow) {
-      return fail(code::invalid, table.at, fmt::format("view `{}` is read before it is defined", table.text),
+      scope_.fail(code::invalid, table.at, fmt::format("view `{}` is read before it is defined", table.text),
                   "define it first, under a name that no table has");
+      return std::nullopt;
     }
     view->is_read = true;
-    flow_ = *view->flow;
-    start_stream({view->name.text, table.at});
-    return true;
+    return Chain(scope_, *view->flow, source_named({view->name.text, table.at}));
   }
 
-  bool add_declared_table(DeclaredTable& table, SourceSpan at) {
-    if (!std::exchange(table.is_read, true) && (table.connect || table.out_of_order)) {
-      start_stream({table.name.text, at});
-      file_.streams.back().is_sql = false;
-      if (table.connect) std::get<vpl::EventSource>(file_.streams.back().source.node).from = table.connect();
-      if (table.out_of_order) {
-        add(nodes::operator_call(
-            "watermark", nodes::list(nodes::argument("out_of_order", nodes::duration(*table.out_of_order, at))), at));
-      }
-      flow_.table_stream = file_.streams.size();
-    }
-    start_stream({table.name.text, at});
-    RowResolver rows(flow_, diagnostics_);
-    add(output({.at = at, .items = table.columns}, rows, false));
-    return !table.time_attribute ||
-           order_by_time({.kind = Expression::Kind::column, .at = at, .path = {*table.time_attribute}});
-  }
-
-  bool set_alias(const TableAlias& alias) {
-    if (!alias.name.text.empty()) flow_.alias = alias.name;
+  bool set_alias(Chain& chain, const TableAlias& alias) {
+    if (!alias.name.text.empty()) chain.flow.alias = alias.name;
     if (alias.columns.empty()) return true;
-    std::vector<Column>& columns = flow_.relation.columns;
-    std::set<std::string> names;
-    for (const Identifier& name : alias.columns) names.insert(name.text);
-    if (flow_.relation.is_open || alias.columns.size() != columns.size() || names.size() != columns.size()) {
-      return fail(code::invalid, alias.name.at,
-                  fmt::format("the column list of `{}` does not match its query", alias.name.text),
-                  "select the columns explicitly, and give each a different name");
+    const Relation& relation = chain.flow.relation;
+    std::vector<std::string> names(alias.columns.size());
+    std::ranges::transform(alias.columns, names.begin(), &Identifier::text);
+    if (relation.is_open || names.size() != relation.columns.size() ||
+        std::set(names.begin(), names.end()).size() != names.size()) {
+      return scope_.fail(code::invalid, alias.name.at,
+                         fmt::format("the column list of `{}` does not match its query", alias.name.text),
+                         "select the columns explicitly, and give each a different name");
     }
-    std::vector<vpl::Argument> fields;
-    for (std::size_t i = 0; i < columns.size(); ++i) {
-      const Identifier& name = alias.columns[i];
-      fields.push_back(nodes::argument(name.text, nodes::name(std::exchange(columns[i].name, name.text), name.at)));
-      columns[i].has_duplicate = false;
-    }
-    add(nodes::operator_call("select", std::move(fields), alias.name.at));
+    chain.rename(names, alias.name.at);
     return true;
   }
 
-  bool add_match(const MatchRecognize& clause) {
+  bool check_match(const MatchRecognize& clause) {
     if (clause.order_by.empty()) {
-      return fail(code::unsupported, clause.at, "MATCH_RECOGNIZE without ORDER BY is not supported",
-                  "add ORDER BY with the time column");
+      return scope_.fail(code::unsupported, clause.at, "MATCH_RECOGNIZE without ORDER BY is not supported",
+                         "add ORDER BY with the time column, or ORDER BY proctime for the order of arrival");
     }
-    const Expression& time = clause.order_by.front().value;
     if (clause.order_by.front().is_descending) {
-      return fail(code::unsupported, time.at, "descending time order is not supported in MATCH_RECOGNIZE",
-                  "remove DESC, and reverse the pattern");
+      return scope_.fail(code::unsupported, clause.order_by.front().value.at,
+                         "descending time order is not supported in MATCH_RECOGNIZE",
+                         "remove DESC, and reverse the pattern");
     }
-    RowResolver rows(flow_, diagnostics_);
-    const bool is_shifted = rows.lineage(time).time_shift.value_or(0) != 0;
-    if (!order_by_time(time)) return false;
-    TranslatedMatch match = translate_match(clause, flow_.relation, rows, diagnostics_);
-    add(std::move(match.call));
-    flow_.relation = std::move(match.output);
-    flow_.table_stream.reset();
-    if (is_shifted) forget_times();
-    return is_valid();
-  }
-
-  bool add_groups(const Query& query, bool sorts) {
-    RowResolver rows(flow_, diagnostics_);
-    const std::optional<WindowClause> window = bind_window(query, rows, diagnostics_);
-    if (!window) return false;
-    for (const NamedExpression& item : query.items) {
-      if (item.value.kind == Expression::Kind::star)
-        return fail(code::invalid, item.value.at, "`*` cannot be selected with GROUP BY",
-                    "list the keys and aggregates");
-    }
-    const Expression& time = window->call->operands.front();
-    if (rows.lineage(time).time_shift.value_or(0) != 0) return reject_time(time);
-    if (!order_by_time(time)) return false;
-    hide_inner_bounds(time.at);
-    const Flow input = flow_;
-    UngroupedResolver ungrouped(input, *window, diagnostics_);
-    GroupResolver groups(input, *window, diagnostics_);
-    add(filter(query.where, ungrouped));
-    std::vector<vpl::Call> results = output(query, groups, sorts);
-    std::vector<vpl::Call> having = filter(query.having, groups);
-    add(groups.take_calls());
-    add(std::move(having));
-    add(std::move(results));
-    flow_.table_stream.reset();
-    return true;
-  }
-
-  /// In VPL, a field named `window_start` or `window_end` would hide the bound of the next window.
-  void hide_inner_bounds(SourceSpan at) {
-    const auto is_bound = [](const Column& each) { return is_among(each.name, {"window_start", "window_end"}); };
-    if (flow_.relation.is_open || std::erase_if(flow_.relation.columns, is_bound) == 0) return;
-    std::vector<vpl::Argument> fields;
-    fields.reserve(flow_.relation.columns.size());
-    for (const Column& column : flow_.relation.columns) fields.push_back(nodes::argument(nodes::name(column.name, at)));
-    add(nodes::operator_call("select", std::move(fields), at));
-  }
-
-  std::vector<vpl::Call> filter(const std::optional<Expression>& condition, Resolver& resolver) {
-    if (!condition) return {};
-    vpl::Argument test = nodes::argument(translate_condition(*condition, resolver, diagnostics_));
-    return nodes::list(nodes::operator_call("where", nodes::list(std::move(test)), condition->at));
-  }
-
-  /// The operators for ORDER BY, LIMIT and SELECT. The flow becomes their result.
-  std::vector<vpl::Call> output(const Query& query, RowResolver& resolver, bool sorts) {
-    TranslatedSelect select = translate_select(query, flow_, resolver, diagnostics_);
-    std::vector<vpl::Call> calls;
-    if (sorts) {
-      calls.push_back(translate_sort(query, flow_, resolver, diagnostics_));
-      file_.streams.back().needs_finite_input = {"a final ORDER BY", "remove ORDER BY", query.order_at};
-    } else if (query.limit) {
-      vpl::Argument rows = nodes::argument(nodes::integer(*query.limit, query.at));
-      calls.push_back(nodes::operator_call("limit", nodes::list(std::move(rows)), query.at));
-    }
-    if (select.call) calls.push_back(std::move(*select.call));
-    flow_.relation = std::move(select.output);
-    if (sorts) forget_times();
-    return calls;
-  }
-
-  /// Makes `time` the event time, and the order in which the next operator receives the rows.
-  bool order_by_time(const Expression& time) {
-    RowResolver rows(flow_, diagnostics_);
-    (void)translate_term(time, rows, diagnostics_);  // reports unknown columns
-    if (!is_valid()) return false;
-    const Column column = rows.lineage(time);
-    if (flow_.table_stream) return column.origin ? set_time_column(*column.origin, time.at) : reject_time(time);
-    if (!column.is_event_time && !column.time_shift) return reject_time(time);
-    std::vector<vpl::Argument> new_time;
-    if (column.time_shift) {
-      new_time.push_back(nodes::argument(shifted_time(nodes::name(column.name, time.at), *column.time_shift)));
-      forget_times();
-      for (Column& each : flow_.relation.columns)
-        each.is_event_time = each.name == column.name && column.time_shift == 0;
-    }
-    if (!file_.streams.back().links.empty()) start_stream(file_.streams.back().name);
-    add(nodes::operator_call("sql.reorder", std::move(new_time), time.at));
-    return true;
-  }
-
-  bool set_time_column(const Identifier& column, SourceSpan at) {
-    std::optional<vpl::Name>& declared = file_.streams[*flow_.table_stream].time_column;
-    if (declared && !is_same_name(column, {declared->text, at, !declared->any_case})) {
-      return fail(code::unsupported, at, fmt::format("a second time column `{}` is not supported", column.text),
-                  fmt::format("an earlier query orders these rows by `{}`; use the same column", declared->text));
-    }
-    declared = vpl::Name{column.text, at, !column.is_quoted};
-    file_.streams[*flow_.table_stream].time_reading.is_optional = column.refers_to("proctime");
-    flow_.time_column = column;
-    for (Column& each : flow_.relation.columns) {
-      each.is_event_time = each.origin && is_same_name(*each.origin, column);
-      if (each.is_event_time && each.type == Type::unknown) each.type = Type::time_column;
+    for (const std::vector<NamedExpression>* const expressions : {&clause.measures, &clause.definitions}) {
+      for (const NamedExpression& each : *expressions) {
+        if (const Expression* const call = first_over(each.value))
+          return scope_.fail(code::invalid, call->at, "OVER is not allowed in MATCH_RECOGNIZE",
+                             "use PREV, NEXT or a running aggregate");
+      }
     }
     return true;
   }
 
-  bool reject_time(const Expression& time) {
-    return fail(code::unsupported, time.at, "this value is not the event time of the rows",
-                flow_.table_stream
-                    ? "name a column of the table, not a computed value; `--time-format` sets how it is parsed"
-                    : "select window_time after a window, or measure MATCH_ROWTIME() after a pattern, and use that "
-                      "column; rows that ORDER BY has sorted have no event time");
-  }
-
-  void forget_times() {
-    flow_.table_stream.reset();
-    flow_.time_column.reset();
-    for (Column& column : flow_.relation.columns) {
-      column.is_event_time = false;
-      column.time_shift.reset();
-    }
-  }
-
-  void start_stream(vpl::Name source) {
-    vpl::StreamDeclaration& stream = file_.streams.emplace_back();
-    stream.name = {fmt::format("{}#{}", name_.text, ++streams_), name_.at};
-    stream.is_sql = true;
-    vpl::Step& step = stream.source.node.emplace<vpl::EventSource>().step;
-    step.at = stream.source.at = source.at;
-    step.type = std::move(source);
-  }
-
-  void add(vpl::Call call) { file_.streams.back().links.emplace_back(std::move(call)); }
-  void add(std::vector<vpl::Call> calls) {
-    for (vpl::Call& call : calls) add(std::move(call));
-  }
-
-  [[nodiscard]] bool is_valid() const {
-    return std::ranges::count(std::span(diagnostics_.all()).subspan(checked_), Severity::error,
-                              &Diagnostic::severity) == 0;
+  bool add_match(Chain& chain, const MatchRecognize& clause) {
+    if (!check_match(clause)) return false;
+    const std::optional<std::int64_t> shift = chain.order_by_time(clause.order_by.front().value);
+    if (!shift) return false;
+    RowResolver rows = chain.rows();
+    TranslatedMatch match = translate_match(clause, chain.flow.relation, rows, file_.diagnostics);
+    chain.add(std::move(match.call));
+    match.output.needs_projection = chain.flow.relation.needs_projection && !match.output.is_open;
+    chain.flow.relation = std::move(match.output);
+    chain.leave_tables();
+    if (*shift != 0) chain.forget_times();
+    return scope_.is_valid();
   }
 
   bool check_limit(const Query& query, std::size_t amount, std::size_t max, std::string_view what) {
-    return amount <= max || fail(code::too_large, query.at, fmt::format("the SQL has more than {} {}", max, what),
-                                 "simplify or split it");
-  }
-
-  bool fail(const char* error_code, SourceSpan at, std::string message, std::string_view help) {
-    diagnostics_.error(error_code, at, std::move(message)).help = help;
-    return false;
+    return amount <= max || scope_.fail(code::too_large, query.at,
+                                        fmt::format("the SQL has more than {} {}", max, what), "simplify or split it");
   }
 
   const vpl::Name& name_;
   FileTranslation& file_;
-  Diagnostics& diagnostics_;
-  std::size_t checked_;  // the diagnostics before this statement
-  std::size_t depth_ = 0, streams_ = 0;
-  Flow flow_;
+  StatementScope scope_;
 };
+
+void add_tables_read(const Query& query, std::vector<Identifier>& to);
+
+void add_tables_read(const From& from, std::vector<Identifier>& to) {
+  if (!from.table.text.empty()) to.push_back(from.table);
+  if (from.subquery) add_tables_read(*from.subquery, to);
+  for (const Query& operand : from.union_all) add_tables_read(operand, to);
+}
+
+void add_tables_read(const Query& query, std::vector<Identifier>& to) {
+  add_tables_read(query.from, to);
+  for (const Join& join : query.joins) add_tables_read(join.right, to);
+  for (const NamedQuery& item : query.with) add_tables_read(*item.query, to);
+}
 
 }  // namespace
 
@@ -307,18 +259,9 @@ std::optional<Flow> translate_statement(const NamedQuery& statement, const vpl::
   return QueryTranslation(name, file).run(statement);
 }
 
-/// A final `.select` becomes the `.emit`, unless it has a field that `.emit` reserves.
-void emit_rows(vpl::StreamDeclaration& stream, const Flow& /*flow*/) {
-  vpl::Call* const last = stream.links.empty() ? nullptr : &std::get<vpl::Call>(stream.links.back());
-  const auto is_reserved = [](const vpl::Argument& field) { return field.name->text == "context"; };
-  if (last != nullptr && last->name.text == "select" && std::ranges::none_of(last->arguments, is_reserved))
-    last->name.text = "emit";
-  else stream.links.emplace_back(nodes::operator_call("emit", {}, stream.name.at));
-}
-
 std::vector<Identifier> tables_read(const Query& query) {
-  std::vector<Identifier> tables = query.from.subquery ? tables_read(*query.from.subquery) : std::vector{query.from.table};
-  for (const NamedQuery& item : query.with) std::ranges::move(tables_read(*item.query), std::back_inserter(tables));
+  std::vector<Identifier> tables;
+  add_tables_read(query, tables);
   return tables;
 }
 

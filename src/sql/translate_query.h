@@ -1,5 +1,7 @@
 #pragma once
-// One statement to a chain of streams. A query has one FROM, so a WITH item is inlined at most once.
+// One statement to streams. A WITH item is translated anew for each reference to it.
+#include <map>
+
 #include "sql/declared_table.h"
 #include "sql/flow.h"
 #include "sql/query_syntax.h"
@@ -19,7 +21,8 @@ struct FileTranslation {
   std::vector<vpl::StreamDeclaration> streams = {};
   std::vector<DeclaredTable> tables = {};
   std::vector<View> views = {};
-  std::size_t queries = 0, columns = 0;  // for the limits
+  std::map<std::string, Flow> stored_tables = {};  // by declared table: its rows by primary key
+  std::size_t queries = 0, columns = 0;            // for the limits
 };
 
 /// Appends the streams of a statement, of which the last one is called `name`. None after an error.

@@ -11,6 +11,7 @@
 #include "ops/event_time/waiting_rows.h"
 #include "ops/rows/evaluate.h"
 #include "ops/rows/row_snapshot.h"
+#include "ops/rows/saturated_time.h"
 #include "ops/rows/time_merge.h"
 #include "state/keyed_items.h"
 
@@ -21,7 +22,10 @@ using namespace catalog;
 
 class Reorder final : public TimedOperator {
  public:
-  explicit Reorder(const ReorderPlan& plan) : by_due_time_(plan.key == SortKey::due_time), new_time_(plan.new_time) {}
+  explicit Reorder(const ReorderPlan& plan)
+      : by_due_time_(plan.key == SortKey::due_time),
+        delay_(plan.keeps_peers_together ? 1 : 0),
+        new_time_(plan.new_time) {}
 
   void begin_batch(const data::Rows& rows, OperatorContext& context) override {
     rows_ = new_time_ && !rows.empty() ? with_new_time(data::compact(rows), context) : rows;
@@ -57,8 +61,8 @@ class Reorder final : public TimedOperator {
     begin_batch(rows, context);
     const auto on_time = [&](const TimeStep& step) {
       watermark_ = std::max(watermark_, step.time.ns);
-      while (!waiting_.empty() && waiting_.first().time <= watermark_)
-        release_first({.position = step.position, .deadline = {waiting_.first().time}, .inferred = step.inferred},
+      while (!waiting_.empty() && deadline_lower_bound().ns <= watermark_)
+        release_first({.position = step.position, .deadline = deadline_lower_bound(), .inferred = step.inferred},
                       context);
     };
     for_each_position(
@@ -77,7 +81,7 @@ class Reorder final : public TimedOperator {
   }
   [[nodiscard]] EventTime deadline_lower_bound() override {
     if (waiting_.empty()) return EventTime::max();
-    return by_due_time_ ? EventTime::min() : EventTime{waiting_.first().time};
+    return by_due_time_ ? EventTime::min() : EventTime{later_by(waiting_.first().time, delay_)};
   }
   [[nodiscard]] EventTime output_time_lower_bound() override {
     if (waiting_.empty()) return EventTime::max();
@@ -155,7 +159,7 @@ class Reorder final : public TimedOperator {
     if (context.notes != nullptr)
       arrivals_ = std::max(arrivals_, (context.epoch.first_position + position) * ReleasedRows::arrivals_per_position);
     const DueTime key = by_due_time_ ? context.due : DueTime{.time = {time}};
-    const bool is_ready = by_due_time_ ? key <= context.overdue : time <= watermark_;
+    const bool is_ready = by_due_time_ ? key <= context.overdue : later_by(time, delay_) <= watermark_;
     if (is_ready && (waiting_.empty() || key < waiting_.first().key)) {
       ++passed_at_once_;
       released_.push_back({.row = i | arriving,
@@ -262,6 +266,7 @@ class Reorder final : public TimedOperator {
   }
 
   const bool by_due_time_;
+  const std::uint64_t delay_;  // ns
   const ExpressionPtr new_time_;
   WaitingRows waiting_;
   std::multiset<std::int64_t> times_;  // of the waiting rows, if they are sorted by due time

@@ -8,6 +8,7 @@ struct ReorderPlan {
   std::string text = "reorder()";
   std::string holds = "the rows within the out-of-order bound";
   catalog::ExpressionPtr new_time = nullptr;  // replaces the timestamps, and is not earlier than they are
+  bool keeps_peers_together = false;  // a row waits until time has passed it, so equal timestamps leave in one batch
   catalog::StateScope::Rows scope = catalog::StateScope::Rows::any;
 };
 

@@ -2,6 +2,7 @@
 
 #include <numeric>
 
+#include "data/compare.h"
 #include "data/column_builder.h"
 #include "data/sql_value.h"
 #include "data/state_size.h"

@@ -14,6 +14,9 @@ catalog::OperatorSpecPtr bind_sql_reorder(const catalog::BoundCall& call, Diagno
   }
   constexpr const char* holds = "the results since the oldest open window or match";
   if (call.qualifier == catalog::by_timestamp) return reorder({.text = "reorder(by timestamp)", .holds = holds});
+  if (call.find("peers") != nullptr)
+    return reorder(
+        {.text = "reorder(with peers)", .holds = "the rows of the latest time", .keeps_peers_together = true});
   const catalog::ExpressionPtr time = call.arguments.empty() ? nullptr : call.arguments.front().expression;
   return reorder({.text = fmt::format("reorder({})", time ? time->text() : "event_time()"),
                   .holds = holds,
@@ -25,7 +28,7 @@ catalog::OperatorSpecPtr bind_sql_reorder(const catalog::BoundCall& call, Diagno
 
 catalog::OperatorDescriptor sql_reorder_operator() {
   return {.name = catalog::sql_reorder_name,
-          .parameters = {{.name = "time", .required = false}},
+          .parameters = {{.name = "time", .required = false}, {.name = "peers", .required = false, .named = true}},
           .traits = {.stateful = true},
           .bind = &bind_sql_reorder};
 }

@@ -2,38 +2,18 @@
 // The memory budget lowers the limit permanently, so the output is always a prefix of the full result.
 #include "catalog/budget_account.h"
 #include "catalog/longest_wait.h"
-#include "data/amount.h"
-#include "data/compare.h"
 #include "data/state_size.h"
 #include "ops/event_time/released_rows.h"
-#include "ops/rows/evaluate.h"
 #include "ops/rows/row_snapshot.h"
+#include "ops/sql/sort_keys.h"
 
 namespace varpulis::ops {
 namespace {
 
 struct SqlSortPlan {
-  struct Key {
-    catalog::ExpressionPtr value;
-    bool is_descending = false, has_nulls_first = false;
-  };
-  std::vector<Key> keys;
+  SortKeys keys;
   std::uint64_t limit = UINT64_MAX;
 };
-
-/// A total order: by kind, then by value. NaN follows the other numbers, and all maps are equivalent.
-std::weak_ordering total_order(const data::Value& a, const data::Value& b) {
-  if (const std::partial_ordering order = data::order(a, b); order != std::partial_ordering::unordered)
-    return (order > 0) <=> (order < 0);
-  if (a.is_number() && b.is_number()) return (data::order(a, a) != 0) <=> (data::order(b, b) != 0);
-  const auto rank = [](const data::Value& value) { return value.is_number() ? data::Kind::integer : value.kind(); };
-  if (a.kind() != b.kind()) return rank(a) <=> rank(b);
-  if (a.kind() != data::Kind::array) return a.is_true() <=> b.is_true();
-  for (std::size_t i = 0; i < std::min(a.as_array().size(), b.as_array().size()); ++i) {
-    if (const std::weak_ordering order = total_order(a.as_array()[i], b.as_array()[i]); order != 0) return order;
-  }
-  return a.as_array().size() <=> b.as_array().size();
-}
 
 struct SortedRow {
   data::Array keys;
@@ -43,13 +23,10 @@ struct SortedRow {
 
 struct SortedRowOrder {
   const SqlSortPlan* plan;
+
   bool operator()(const SortedRow& a, const SortedRow& b) const {
-    for (std::size_t k = 0; k < a.keys.size(); ++k) {
-      if (a.keys[k].is_absent() != b.keys[k].is_absent()) return a.keys[k].is_absent() == plan->keys[k].has_nulls_first;
-      const std::weak_ordering order = total_order(a.keys[k], b.keys[k]);
-      if (order != 0) return (order < 0) != plan->keys[k].is_descending;
-    }
-    return a.arrival < b.arrival;
+    const std::weak_ordering order = plan->keys.order(a.keys, b.keys);
+    return order != 0 ? order < 0 : a.arrival < b.arrival;
   }
 };
 
@@ -58,16 +35,12 @@ class SqlSort final : public catalog::Operator {
   explicit SqlSort(std::shared_ptr<const SqlSortPlan> plan) : plan_(std::move(plan)) {}
 
   void process(const data::Rows& rows, catalog::OperatorContext& context, catalog::Emitter&) override {
-    std::vector<data::ColumnPtr> columns;
-    columns.reserve(plan_->keys.size());
-    for (const SqlSortPlan::Key& key : plan_->keys)
-      columns.push_back(data::for_comparison(evaluate(*key.value, rows, context)));
+    const std::vector<data::ColumnPtr> columns = plan_->keys.evaluate(rows, context);
     std::vector<std::uint32_t> indices, ids, dropped;
     for (std::uint32_t i = 0; i < rows.size(); ++i) {
       const std::uint64_t lost_before = lost();
       SortedRow row{.arrival = arrivals_++};
-      for (const data::ColumnPtr& column : columns)
-        row.keys.push_back(column->is_absent(i) ? data::Value::null() : column->value(i));
+      SortKeys::read(columns, i, row.keys);
       if (heap_.size() < rows_max_ || (!heap_.empty() && order_(row, heap_.front()))) {
         row.bytes = size_of(row, rows, i);
         row.id = ids.emplace_back(store_.reserve());
@@ -176,17 +149,11 @@ class SqlSortSpec final : public catalog::OperatorSpec {
   explicit SqlSortSpec(SqlSortPlan plan) : plan_(std::make_shared<const SqlSortPlan>(std::move(plan))) {}
   [[nodiscard]] std::unique_ptr<catalog::Operator> make() const override { return std::make_unique<SqlSort>(plan_); }
   [[nodiscard]] std::string describe() const override {
-    std::vector<std::string> parts;
-    parts.reserve(plan_->keys.size() + 1);
-    for (const SqlSortPlan::Key& key : plan_->keys)
-      parts.push_back(key.value->text() + (key.is_descending ? " desc" : "") +
-                      (key.has_nulls_first ? " nulls first" : ""));
+    std::vector<std::string> parts = plan_->keys.describe();
     if (plan_->limit != UINT64_MAX) parts.push_back(fmt::format("limit: {}", plan_->limit));
     return fmt::format("sort({})", fmt::join(parts, ", "));
   }
-  void collect_fields(catalog::FieldUse& use) const override {
-    for (const SqlSortPlan::Key& key : plan_->keys) key.value->collect_fields(use);
-  }
+  void collect_fields(catalog::FieldUse& use) const override { plan_->keys.collect_fields(use); }
   [[nodiscard]] catalog::OperatorFlags flags() const override {
     return {.holds_rows = true, .longest_wait = catalog::unbounded_wait};
   }
@@ -200,11 +167,9 @@ class SqlSortSpec final : public catalog::OperatorSpec {
 };
 
 catalog::OperatorSpecPtr bind_sql_sort(const catalog::BoundCall& call, Diagnostics&) {
-  SqlSortPlan plan;
-  for (const catalog::BoundArgument& argument : call.arguments) {
-    if (argument.name == "limit") plan.limit = static_cast<std::uint64_t>(argument.constant.as_integer());
-    else plan.keys.push_back({argument.expression, argument.descending, argument.name == "nulls_first"});
-  }
+  SqlSortPlan plan{.keys = SortKeys(call)};
+  if (const catalog::BoundArgument* limit = call.find("limit"))
+    plan.limit = static_cast<std::uint64_t>(limit->constant.as_integer());
   return std::make_shared<SqlSortSpec>(std::move(plan));
 }
 
@@ -212,9 +177,8 @@ catalog::OperatorSpecPtr bind_sql_sort(const catalog::BoundCall& call, Diagnosti
 
 catalog::OperatorDescriptor sql_sort_operator() {
   return {.name = "sql.sort",
-          .parameters = {{.name = "nulls_first", .required = false, .repeated = true, .named = true},
-                         {.name = "nulls_last", .required = false, .repeated = true, .named = true},
-                         {.name = "limit", .kind = catalog::ParameterKind::integer, .required = false, .named = true}},
+          .parameters = SortKeys::parameters_with(
+              {{.name = "limit", .kind = catalog::ParameterKind::integer, .required = false, .named = true}}),
           .traits = {.stateful = true},
           .bind = &bind_sql_sort};
 }

@@ -213,6 +213,12 @@ std::string text_of(const BoundExpression& expression, const std::vector<BoundAg
 }
 
 OperatorSpecPtr bind(const BoundCall& call, Diagnostics& diagnostics) {
+  return std::make_shared<AggregateSpec>(bind_aggregates(call, diagnostics), RootNumbers(call));
+}
+
+}  // namespace
+
+std::shared_ptr<const AggregatePlan> bind_aggregates(const BoundCall& call, Diagnostics& diagnostics) {
   AggregatePlan plan;
   plan.type = std::make_shared<const std::string>(call.stream);
   for (const BoundArgument& argument : call.arguments) {
@@ -233,10 +239,8 @@ OperatorSpecPtr bind(const BoundCall& call, Diagnostics& diagnostics) {
   FieldUse of_items;
   for (const AggregatePlan::Item& item : plan.items) item.expression->collect_fields(of_items);
   plan.tells_span = plan.asks_for_span(of_items);
-  return std::make_shared<AggregateSpec>(std::make_shared<const AggregatePlan>(std::move(plan)), RootNumbers(call));
+  return std::make_shared<const AggregatePlan>(std::move(plan));
 }
-
-}  // namespace
 
 std::unique_ptr<Operator> AggregateSpec::make() const { return std::make_unique<Aggregate>(plan_, roots_); }
 

@@ -55,6 +55,10 @@ struct AggregatePlan {
   }
 };
 
+/// Each argument of the call is an item.
+[[nodiscard]] std::shared_ptr<const AggregatePlan> bind_aggregates(const catalog::BoundCall& call,
+                                                                   Diagnostics& diagnostics);
+
 /// The plan when nothing but `of_output` is ever read of the events: without what shows their partition. Null: nothing changes.
 [[nodiscard]] std::shared_ptr<const AggregatePlan> with_projection(const std::shared_ptr<const AggregatePlan>& plan, const catalog::FieldUse& of_output);
 
