@@ -4,6 +4,7 @@
 
 #include "catalog/field_hint.h"
 #include "catalog/precomputed.h"
+#include "catalog/sql_remarks.h"
 
 namespace varpulis::catalog {
 namespace {
@@ -46,7 +47,9 @@ data::Bitmap unexpectedly_missing(const BoundExpression& expression, const data:
 
 void report_remark(const Remark& remark, const data::Rows& rows, std::size_t i, Effects& effects) {
   if (remark.kind == Remark::Kind::hidden_error) effects.count(Counter::type_error, remark.count);
-  effects.warn_once(rows, i, remark.topic, remark.message);
+  if (remark.kind == sql_remark::integer_division || remark.kind == sql_remark::float_division)
+    effects.warn_of_both(rows, i, remark.topic, remark.kind == sql_remark::float_division ? 1 : 0, remark.message);
+  else effects.warn_once(rows, i, remark.topic, remark.message);
 }
 
 void report_errors(const BoundExpression& expression, const data::Column& column, const data::Rows& rows,

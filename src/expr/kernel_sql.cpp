@@ -1,5 +1,6 @@
 #include "expr/kernel_sql.h"
 
+#include "data/decimal.h"
 #include "expr/kernel_arithmetic.h"
 #include "expr/kernel_compare.h"
 #include "expr/kernel_logic.h"
@@ -87,9 +88,91 @@ std::optional<Datum> time_arithmetic(bool adds, const Column& a, const Column& b
   return data::ColumnPtr(std::move(result));
 }
 
+/// None unless the operand is an integer constant that is not negative.
+std::optional<std::int64_t> natural_constant(const Datum& datum) {
+  if (!datum.is_constant() || datum.constant().kind() != data::Kind::integer) return std::nullopt;
+  return datum.constant().as_integer() >= 0 ? std::optional(datum.constant().as_integer()) : std::nullopt;
+}
+
+bool holds_only(data::Numbers numbers, const Column& column) {
+  return column.kind == ColumnKind::number && column.numbers == numbers;
+}
+
+bool fits_bits(const Column& column, std::int64_t bits) {
+  if (bits >= 64) return true;
+  std::uint64_t excess = 0;
+  for (const std::uint64_t word : column.words) excess |= (word + (std::uint64_t{1} << (bits - 1))) >> bits;
+  return excess == 0;
+}
+
+/// The floats convert(x) of a column of numbers.
+template <typename Convert>
+data::ColumnPtr converted_reals(const Column& column, Convert convert) {
+  auto result = std::make_shared<Column>();
+  result->kind = ColumnKind::number;
+  result->numbers = data::Numbers::reals;
+  result->rows = column.rows;
+  result->present = column.present;
+  result->nulls = column.nulls;
+  result->words.resize(column.rows);
+  for (std::size_t i = 0; i < column.rows; ++i) {
+    const double x = column.is_integer(i) ? static_cast<double>(column.as_integers()[i]) : column.as_reals()[i];
+    result->words[i] = std::bit_cast<std::uint64_t>(convert(x));
+  }
+  return result;
+}
+
+/// None if a value exceeds the precision.
+std::optional<Datum> cast_to_decimal(const Column& column, std::int64_t precision, std::int64_t scale) {
+  const double factor = data::decimal_factor(scale);
+  const double end = std::pow(10.0, static_cast<double>(precision) - static_cast<double>(scale));
+  bool fits = true;
+  data::ColumnPtr result = converted_reals(column, [&](double x) {
+    const double rounded = data::rounded_decimal(x, factor);
+    fits = fits && std::fabs(rounded) < end;
+    return rounded;
+  });
+  return fits ? std::optional<Datum>(std::move(result)) : std::nullopt;
+}
+
 }  // namespace
 
+std::optional<Datum> cast(const SqlSite&, SqlData operands, std::size_t) {
+  const Column& column = operands[0].column();
+  const std::string_view type = operands[1].constant().as_text();
+  const auto size = [&](std::size_t k) { return operands[k].constant().as_integer(); };
+  if ((type == "varchar" && column.kind == ColumnKind::text) ||
+      (type == "boolean" && column.kind == ColumnKind::boolean) ||
+      (type == "timestamp" && column.kind == ColumnKind::timestamp) ||
+      (type == "double" && holds_only(data::Numbers::reals, column)) ||
+      (type == "int" && holds_only(data::Numbers::integers, column) && fits_bits(column, size(2))))
+    return operands[0];
+  if (column.kind != ColumnKind::number) return std::nullopt;
+  if (type == "double") return converted_reals(column, std::identity());
+  return type == "decimal" ? cast_to_decimal(column, size(2), size(3)) : std::nullopt;
+}
+
+std::optional<Datum> decimal(const SqlSite&, SqlData operands, std::size_t) {
+  const std::optional<std::int64_t> scale = operands.size() > 1 ? natural_constant(operands[1]) : std::nullopt;
+  if (!scale || !holds_only(data::Numbers::reals, operands[0].column())) return std::nullopt;
+  const double factor = data::decimal_factor(*scale);
+  return converted_reals(operands[0].column(), [factor](double x) { return data::rounded_decimal(x, factor); });
+}
+
+std::optional<Datum> substring(const SqlSite&, SqlData operands, std::size_t) {
+  const std::optional<std::int64_t> length = operands.size() > 2 ? natural_constant(operands[2]) : std::nullopt;
+  if (!length || natural_constant(operands[1]) != 1 || operands[0].column().kind != ColumnKind::text)
+    return std::nullopt;
+  const auto fits = [most = *length](const data::TextView& text) {
+    return std::cmp_less_equal(text.view().size(), most);
+  };
+  return std::ranges::all_of(operands[0].column().texts, fits) ? std::optional(operands[0]) : std::nullopt;
+}
+
 Datum with_nulls(const Datum& result, SqlData operands, std::size_t rows) {
+  const auto is_value = [](const Datum& each) { return each.is_constant() && !each.constant().is_absent(); };
+  const bool is_passed_on = !result.is_constant() && result.column_pointer() == operands[0].column_pointer();
+  if (is_passed_on && std::ranges::all_of(operands.subspan(1), is_value)) return result;
   Bitmap nulls(rows, false);
   for (const Datum& each : operands) nulls |= null_rows(each, rows);
   return with_null_rows(result, nulls &= present_rows(operands, rows));

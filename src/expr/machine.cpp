@@ -197,6 +197,7 @@ void Machine::run_sql(const Frame& frame, const Instruction& instruction) {
   }
   Value& result = frame.registers[instruction.a];
   result = site.apply(operands);
+  if (site.watch != SqlSite::Watch::nothing) note_sql(site, operands, result);
   if (why_ == nullptr || !result.is_missing()) return;
   sql_reasons_.resize(frame.code.registers);
   *why_ = sql_reasons_[instruction.a] = site.explain(operands, std::span(sql_reasons_).subspan(instruction.c));

@@ -77,6 +77,7 @@ class Machine {
   }
   /// After `<` or a relative of it, of which an operand is a string.
   void note_order(const Code& code, const Instruction& instruction, const data::Value& left, const data::Value& right);
+  void note_sql(const SqlSite& site, std::span<const data::Value> operands, const data::Value& result);
   void note_json(std::string_view member_name);
   [[nodiscard]] data::Value as_time(const TimeSite& site, const data::Value& value);
 
@@ -91,7 +92,8 @@ class Machine {
   bool out_of_fuel_ = false;
   catalog::NoValue* why_ = nullptr;
   std::vector<catalog::NoValue> sql_reasons_;  // by register, while explaining: SQL also evaluates unused operands
-  Audit* audit_ = nullptr;                     // not null: neither is why_
+  std::vector<std::pair<const SqlSite*, catalog::Remark::Kind>> sql_noted_;  // once for each machine
+  Audit* audit_ = nullptr;                                                   // not null: neither is why_
   std::vector<std::pair<const Code*, std::unique_ptr<Binding>>> bindings_;
   std::deque<std::vector<data::Value>> frames_;  // the registers by depth, kept for the next call
   std::unordered_map<std::uint64_t, std::uint64_t>

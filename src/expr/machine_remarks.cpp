@@ -3,11 +3,13 @@
 
 #include "catalog/notice.h"
 #include "catalog/numbers_as_text.h"
+#include "catalog/sql_remarks.h"
 #include "data/typed_text.h"
 #include "expr/code_writer.h"
 #include "expr/machine_frame.h"
 #include "expr/node.h"
 #include "expr/operand_error.h"
+#include "expr/sql_remarks.h"
 
 namespace varpulis::expr {
 
@@ -28,7 +30,8 @@ std::vector<Remark> Node::remarks(const data::Rows& rows, std::span<const catalo
     if (is_found(suspect.kind) || std::exchange(audited, suspect.row) == suspect.row) continue;
     for (Remark& remark : machine.audit(code, whole, {}, suspect.row)) {
       if (is_found(remark.kind)) continue;
-      if (remark.kind != Remark::Kind::hidden_error) found.push_back(remark.kind);
+      if (remark.kind != Remark::Kind::hidden_error && !catalog::sql_remark::is_for_first_row(remark.kind))
+        found.push_back(remark.kind);
       all.push_back(std::move(remark));
     }
   }
@@ -114,6 +117,14 @@ void Machine::note_order(const Code& code, const Instruction& instruction, const
   add_remark(Remark::Kind::numbers_as_text,
              catalog::numbers_as_text_warning(field.empty() ? audit_->name : std::string_view(field), !field.empty(),
                                               first, second));
+}
+
+void Machine::note_sql(const SqlSite& site, std::span<const Value> operands, const Value& result) {
+  const std::optional<Remark::Kind> kind = sql_remark_kind(site, operands, result);
+  if (!kind || std::ranges::count(sql_noted_, std::pair(&site, *kind)) > 0) return;
+  sql_noted_.emplace_back(&site, *kind);
+  if (audit_ == nullptr) static_cast<void>(words_remark(*kind));
+  else audit_->remarks.emplace_back(sql_remark(site, *kind, operands, result)).row = origin_;
 }
 
 void Machine::note_json(std::string_view member_name) {

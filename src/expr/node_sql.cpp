@@ -6,6 +6,7 @@
 #include "expr/kernel_sql.h"
 #include "expr/node.h"
 #include "expr/operator_text.h"
+#include "expr/sql_remarks.h"
 #include "expr/suspects.h"
 
 namespace varpulis::expr {
@@ -32,20 +33,14 @@ class SqlNode final : public Node {
   SqlNode(SqlSite site, std::vector<ExpressionPtr> operands)
       : site_(std::move(site)),
         operands_(std::move(operands)),
-        effort_(std::max(Effort::costly, effort_of(operands_))) {}
+        effort_(std::max(Effort::costly, effort_of(operands_))),
+        marks_first_row_(site_.watch > SqlSite::Watch::order || std::ranges::any_of(operands_, marks_first_row)) {}
 
   Datum run(const Scope& scope) const override {
     const std::vector<Datum> operands = run_operands(scope);
-    std::vector<Value> values(operands.size());
-    const auto of_row = [&](std::size_t row) {
-      for (std::size_t k = 0; k < operands.size(); ++k) values[k] = operands[k].value(row);
-      return site_.apply(values);
-    };
-    if (std::ranges::all_of(operands, &Datum::is_constant)) return of_row(0);
-    const SqlOperation& operation = site_.operation;
-    const auto result = operation.kernel != nullptr ? operation.kernel(site_, operands, scope.size()) : std::nullopt;
-    if (!result) return by_row(scope.size(), of_row);
-    return operation.is_strict ? sql_kernel::with_nulls(*result, operands, scope.size()) : *result;
+    Datum result = compute(operands, scope.size());
+    suspect_sql_rows(scope, site_, operands, result);
+    return result;
   }
   catalog::NoValue why(const Scope& scope) const override {
     const std::unique_ptr<catalog::RowEvaluation> machine = row_evaluation();
@@ -59,7 +54,8 @@ class SqlNode final : public Node {
     std::vector<std::size_t> decided;
     for (Register k = 0; k < site_.operands; ++k) {
       as_node(operands_[k]).compile(to, first + k);
-      if (k + 1 < site_.operands && (is_and || site_.operation.op == BinaryOperator::logical_or))
+      // The audit of a row that stands for its whole batch has to reach every operand, as columns do.
+      if (k + 1 < site_.operands && !marks_first_row_ && (is_and || site_.operation.op == BinaryOperator::logical_or))
         decided.push_back(to.append({.opcode = is_and ? Opcode::jump_if_false : Opcode::jump_if_true, .a = first + k}));
     }
     to.land(decided);  // the operation ignores the registers after the operand that decides
@@ -89,6 +85,24 @@ class SqlNode final : public Node {
  private:
   using Notation = SqlOperation::Notation;
 
+  static bool marks_first_row(const ExpressionPtr& operand) {
+    const auto* const node = dynamic_cast<const SqlNode*>(operand.get());
+    return node != nullptr && node->marks_first_row_;
+  }
+
+  [[nodiscard]] Datum compute(const std::vector<Datum>& operands, std::size_t rows) const {
+    std::vector<Value> values(operands.size());
+    const auto of_row = [&](std::size_t row) {
+      for (std::size_t k = 0; k < operands.size(); ++k) values[k] = operands[k].value(row);
+      return site_.apply(values);
+    };
+    if (std::ranges::all_of(operands, &Datum::is_constant)) return of_row(0);
+    const SqlOperation& operation = site_.operation;
+    const auto result = operation.kernel != nullptr ? operation.kernel(site_, operands, rows) : std::nullopt;
+    if (!result) return by_row(rows, of_row);
+    return operation.is_strict ? sql_kernel::with_nulls(*result, operands, rows) : *result;
+  }
+
   [[nodiscard]] std::vector<Datum> run_operands(const Scope& scope) const {
     std::vector<Datum> results;
     results.reserve(operands_.size());
@@ -100,6 +114,7 @@ class SqlNode final : public Node {
   SqlSite site_;
   std::vector<ExpressionPtr> operands_;
   Effort effort_;
+  bool marks_first_row_;  // it or an operand does; see catalog/sql_remarks.h
 };
 
 class SqlResult final : public Node {
@@ -141,6 +156,7 @@ ExpressionPtr sql_operation(const SqlOperation& operation, std::vector<Expressio
   }
   if (function != nullptr && function->prepare != nullptr) site.prepared = function->prepare(constants);
   if (operation.op == BinaryOperator::in) site.set = set_of_one_type(constants[1]);
+  watch_sql_site(site, operands);
   return fold(std::make_shared<SqlNode>(std::move(site), std::move(operands)),
               std::ranges::count(constants, nullptr) == 0);
 }

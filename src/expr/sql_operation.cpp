@@ -4,7 +4,9 @@
 #include <cmath>
 
 #include "base/hinted_message.h"
+#include "base/written_time.h"
 #include "data/compare.h"
+#include "data/decimal.h"
 #include "data/sql_value.h"
 #include "expr/arithmetic.h"
 #include "expr/kernel_sql.h"
@@ -99,6 +101,9 @@ Value array(const SqlSite&, SqlValues x, NoValue* why) {
   return explain_limit(data::if_within_limits(Value::array({x.begin(), x.end()})), why);
 }
 
+/// (key, value), or null if the key is.
+Value keyed(const SqlSite& site, SqlValues x, NoValue* why) { return x[0].is_absent() ? x[0] : array(site, x, why); }
+
 /// An operand of arithmetic as a number, which is in nanoseconds for a time or an interval.
 struct Magnitude {
   Value number;
@@ -139,6 +144,20 @@ Value arithmetic(const SqlSite& site, SqlValues x, NoValue* why) {
   return calculated(site.operation.op, x[0], x[1], why);
 }
 
+/// Calculates with the digits of the operands where they and the result are decimals that a float holds.
+Value exact_arithmetic(const SqlSite& site, SqlValues x, NoValue* why) {
+  const Op op = site.operation.op;
+  Value plain = calculated(op, x[0], x[1], why);
+  if (plain.kind() != Kind::real || !x[0].is_number() || !x[1].is_number()) return plain;
+  const std::optional<std::int64_t> left = data::decimal_scale_of(x[0].as_double()),
+                                    right = data::decimal_scale_of(x[1].as_double());
+  if (!left || !right) return plain;
+  const double factor = data::decimal_factor(op == Op::multiply ? *left + *right : std::max(*left, *right));
+  if (op != Op::remainder) return Value::real(data::rounded_decimal(plain.as_real(), factor));
+  return Value::real(std::fmod(std::round(x[0].as_double() * factor), std::round(x[1].as_double() * factor)) / factor +
+                     0.0);
+}
+
 Value function(const SqlSite& site, SqlValues x, NoValue* why) {
   if (why != nullptr) data::take_exceeded_limit();
   return explain_limit(site.function->call(x, {.prepared = site.prepared.get()}), why);
@@ -157,6 +176,15 @@ std::optional<std::size_t> branch(SqlValues x) {
     const Value holds = is_simple ? compared(Op::equal, x[0], x[when]) : truth(x[when]);
     if (holds.is_missing()) return std::nullopt;
     if (holds.is_true()) return when + 1;
+  }
+  return x.size() - 1;
+}
+
+/// (value, search, result, ..., default), where null equals null.
+std::optional<std::size_t> decode(SqlValues x) {
+  if (!x[0].is_null()) return branch(x);
+  for (std::size_t search = 1; search + 1 < x.size(); search += 2) {
+    if (x[search].is_absent()) return x[search].is_null() ? search + 1 : search;
   }
   return x.size() - 1;
 }
@@ -185,6 +213,10 @@ constexpr auto operations = std::to_array<SqlOperation>({
     {"*", infix, Op::multiply, &arithmetic, &sql_kernel::arithmetic},
     {"/", infix, Op::divide, &arithmetic, &sql_kernel::arithmetic},
     {"%", infix, Op::remainder, &arithmetic, &sql_kernel::arithmetic},
+    {"exact +", call, Op::add, &exact_arithmetic},
+    {"exact -", call, Op::subtract, &exact_arithmetic},
+    {"exact *", call, Op::multiply, &exact_arithmetic},
+    {"exact %", call, Op::remainder, &exact_arithmetic},
     {"not", prefix, Op::equal, &negation, &sql_kernel::negation},
     {"least", call, Op::less, &extreme},
     {"greatest", call, Op::greater, &extreme},
@@ -196,12 +228,15 @@ constexpr auto operations = std::to_array<SqlOperation>({
     {"is true", postfix, Op::equal, &is_true, &sql_kernel::is_true, false},
     {"condition", invisible, {}, &is_true, &sql_kernel::is_true, false},
     {"value", invisible, {}, &identity, &sql_kernel::identity, false},
+    {"sort key", invisible, {}, &identity, &sql_kernel::identity, false},
     {"time", call, {}, &identity, &sql_kernel::identity, false},  // distinguishes a parsed column from the column
     {"number", call, {}, &number, &sql_kernel::number, false},
     {"boolean", call, {}, &boolean, nullptr, false},
     {"nullif", call, {}, &null_if, nullptr, false},
     {"try", call, {}, &or_null, nullptr, false},
     {"array", call, {}, &array, nullptr, false},
+    {"keyed", call, {}, &keyed, nullptr, false},
+    {.name = "decode", .is_strict = false, .choose = &decode},
     {.name = "coalesce", .is_strict = false, .choose = &coalesce},
     {.name = "case", .is_strict = false, .choose = &branch},
 });
@@ -229,6 +264,23 @@ std::string fault(std::string_view operation, SqlValues x) {
   return fmt::format("cannot apply `{}` to {}", operation, described(x));
 }
 
+bool is_time(const Value& value) {
+  const Value& typed = data::for_calculation(value);
+  if (typed.kind() != Kind::text) return typed.kind() == Kind::timestamp;
+  return typed.as_text().find_first_not_of("0123456789") != std::string_view::npos &&
+         read_written_time(typed.as_text()).has_value();
+}
+
+std::string_view remedy(const SqlOperation& operation, SqlValues x, catalog::NoValueCause cause) {
+  if (cause == catalog::NoValueCause::division_by_zero) return "write `a / NULLIF(b, 0)`";
+  if ((operation.name == "+" || operation.name == "-") && cause == catalog::NoValueCause::type_error &&
+      std::ranges::any_of(x, is_time) && std::ranges::any_of(x, &Value::is_number))
+    return "write an interval, as in `t + INTERVAL '1' DAY`";
+  if (operation.name == "cast" && x[0].is_number() && x[1].as_text() == "timestamp")
+    return "write TO_TIMESTAMP_LTZ(n, 0) for seconds since 1970, or TO_TIMESTAMP_LTZ(n, 3) for milliseconds";
+  return "correct the value, or convert it with CAST or TRY_CAST";
+}
+
 }  // namespace sql_scalar
 }  // namespace
 
@@ -250,9 +302,7 @@ catalog::NoValue SqlSite::explain(SqlValues values, std::span<const catalog::NoV
   if (failed < values.size()) return reasons[failed];
   catalog::NoValue why{catalog::NoValueCause::type_error, sql_scalar::fault(operation.name, values)};
   if (operation.compute != nullptr) static_cast<void>(operation.compute(*this, values, &why));
-  why.text = with_default_hint(std::move(why.text), why.cause == catalog::NoValueCause::division_by_zero
-                                                        ? "write `a / NULLIF(b, 0)`"
-                                                        : "correct the value, or convert it with CAST or TRY_CAST");
+  why.text = with_default_hint(std::move(why.text), sql_scalar::remedy(operation, values, why.cause));
   return why;
 }
 
@@ -262,7 +312,11 @@ const SqlOperation* find_sql_operation(std::string_view name) {
 }
 
 SqlOperation sql_function_call(std::string_view name) {
-  return {.name = name, .compute = &sql_scalar::function, .kernel = &sql_kernel::function};
+  auto* kernel = &sql_kernel::function;
+  if (name == "cast" || name == "try_cast") kernel = &sql_kernel::cast;
+  if (name == "decimal") kernel = &sql_kernel::decimal;
+  if (name == "substring") kernel = &sql_kernel::substring;
+  return {.name = name, .compute = &sql_scalar::function, .kernel = kernel};
 }
 
 }  // namespace varpulis::expr

@@ -27,12 +27,15 @@ struct SqlOperation {
 
 /// One use of an operation.
 struct SqlSite {
+  enum class Watch : std::uint8_t { nothing, order, sort_key, division, decimal };  // see sql_remarks.h
   SqlOperation operation;
   const catalog::FunctionDescriptor* function = nullptr;
   std::shared_ptr<const void> prepared = nullptr;    // by the function
   std::shared_ptr<const ConstantSet> set = nullptr;  // of IN with constants of one type
   std::uint32_t operands = 0;
   std::vector<std::uint32_t> leaves = {};  // operands that are no SQL operations: where missing, they are NULL
+  Watch watch = Watch::nothing;
+  std::vector<ExpressionPtr> watched = {};  // the operands, for the text of a remark
 
   [[nodiscard]] data::Value apply(SqlValues values) const;
   /// Why apply() has no value. `reasons` are those of the missing operands, by position.

@@ -9,8 +9,14 @@ varpulis_extensions(functions function NAMES
   date_trunc day day_of_week duration_between format_time hour minute month parse_time second timestamp year
   event_field event_text event_time event_type now random uuid
   sql_abs sql_array_join sql_cast sql_ceil sql_concat sql_date_add sql_date_diff sql_element_at sql_extract sql_floor sql_from_unixtime
-  sql_like sql_ltrim sql_regexp_extract sql_round sql_rtrim sql_sign sql_strpos sql_substring sql_trim sql_try_cast)
+  sql_like sql_ltrim sql_regexp_extract sql_round sql_rtrim sql_sign sql_strpos sql_substring sql_trim sql_try_cast
+  sql_convert_tz sql_date_format sql_from_epoch sql_to_char sql_to_epoch sql_to_timestamp sql_to_timestamp_ltz
+  sql_decimal sql_decimal_text sql_div0 sql_log2 sql_safe_divide sql_truncate
+  sql_initcap sql_json_value sql_left sql_listagg sql_lpad sql_regexp_replace sql_right sql_rpad sql_similar_to sql_split_index sql_split_part
+  sql_str_to_map)
 
 varpulis_extensions(functions aggregate NAMES
   avg collect count count_distinct count_if ema first lag last lead max median min mode p95 p99 percentile rank regr_intercept regr_slope stddev sum variance
-  sql_array_agg sql_avg sql_count_distinct sql_first_value sql_last_value sql_max sql_min sql_sum)
+  sql_array_agg sql_avg sql_count_distinct sql_first_value sql_last_value sql_max sql_min sql_sum
+  sql_avg_distinct sql_max_by sql_min_by sql_packed_percentile sql_packed_regr_intercept sql_packed_regr_slope sql_stddev_pop sql_sum_distinct
+  sql_var_pop)

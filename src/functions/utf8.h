@@ -2,6 +2,7 @@
 // Characters (code points) of UTF-8 texts. Texts that are not UTF-8 are taken as they come: a character is then a byte with the
 // continuation bytes that follow it, so that nothing is lost and every function agrees on the count.
 #include <cstddef>
+#include <cstdint>
 #include <string_view>
 
 namespace varpulis::functions {
@@ -23,6 +24,13 @@ namespace varpulis::functions {
 [[nodiscard]] inline std::size_t next_character(std::string_view text, std::size_t at) {
   ++at;
   while (at < text.size() && !starts_character(text, at)) ++at;
+  return at;
+}
+
+/// The bytes of the first characters, or of the whole text if it has fewer.
+[[nodiscard]] inline std::size_t bytes_of_characters(std::string_view text, std::int64_t characters) {
+  std::size_t at = 0;
+  for (; characters > 0 && at < text.size(); --characters) at = next_character(text, at);
   return at;
 }
 

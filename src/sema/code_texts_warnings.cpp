@@ -309,6 +309,10 @@ constexpr CodeDescription texts[] = {
      "key. The other\n"
      "rows are not affected. For a table from Kafka, the warning means that tombstones cannot be applied.",
      "", ""},
+    {"W270", "misleading SQL",
+     "The query is valid, but probably does not mean what it appears to. For example, CLASSIFIER() returns the names\n"
+     "of unquoted pattern variables in upper case, so it never equals 'high'. The hint shows the form that works.",
+     "", ""},
 };
 
 }  // namespace

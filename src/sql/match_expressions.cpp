@@ -1,11 +1,11 @@
 #include "sql/match_expressions.h"
 
 #include <algorithm>
-#include <charconv>
 
 #include <fmt/format.h>
 
 #include "sql/codes.h"
+#include "sql/terms.h"
 #include "sql/vpl_nodes.h"
 
 namespace varpulis::sql {
@@ -34,11 +34,9 @@ void add_conjuncts(const Expression& condition, std::vector<const Expression*>& 
 }
 
 std::optional<std::uint32_t> navigation_offset(const Expression& literal) {
-  std::uint32_t offset = 0;
-  const char* const end = literal.text.c_str() + literal.text.size();
-  const auto [stop, error] = std::from_chars(literal.text.c_str(), end, offset);
-  const bool is_valid = literal.kind == Expression::Kind::number && error == std::errc() && stop == end;
-  return is_valid && offset <= navigation_offset_max ? std::optional(offset) : std::nullopt;
+  const std::optional<std::int64_t> offset = terms::natural_number(literal);
+  if (!offset || *offset > navigation_offset_max) return std::nullopt;
+  return static_cast<std::uint32_t>(*offset);
 }
 
 /// One column is two different readings if it is used both as it is written and as a time.
@@ -106,7 +104,7 @@ std::optional<rowpattern::Comparison> MatchExpressions::comparison_of(const Expr
 }
 
 std::optional<Term> MatchExpressions::resolve(const Expression& expression, Type wanted) {
-  if (expression.kind == Expression::Kind::column)
+  if (expression.kind == Expression::Kind::column || is_call_of(expression, {"PROCTIME"}))
     return read_row(position_of(expression), expression, expression, wanted);
   if (expression.kind == Expression::Kind::operation) return hoist_arithmetic(expression, wanted);
   const bool takes_semantics = is_call_of(expression, {"FIRST", "LAST"}) || is_aggregate(expression);
@@ -176,22 +174,29 @@ Term MatchExpressions::aggregate(const Expression& call, Type wanted) {
   reading.kind = Reading::Kind::row_count;
   if (parts.argument) {
     reading.kind = is_formula ? Reading::Kind::formula_aggregate : Reading::Kind::aggregate;
-    reading.function = std::move(parts.function);
-    reading.expression = add(with_explicit_null(std::move(*parts.argument)), is_formula);
+    Term value = std::move(*parts.argument);
+    if (is_call_of(call, {"MIN", "MAX"})) value = as_sort_key(std::move(value));
+    if (parts.second)
+      value = terms::applied("array", nodes::list(std::move(value), std::move(*parts.second)), {}, call.at);
+    reading.function = (parts.second ? "sql.packed_" : "") + parts.function;
+    reading.expression = add(with_explicit_null(std::move(value)), is_formula);
   }
-  return add_reading(std::move(reading), call, parts.type);
+  Term result = finish_aggregate(call, add_reading(std::move(reading), call, parts.type));
+  if (!std::holds_alternative<vpl::NameExpression>(result.value.node)) reading_of_.erase(&call);
+  return result;
 }
 
 Term MatchExpressions::match_function(const Expression& call) {
   if (call.operands.size() > (call.text == "MATCH_NUMBER" ? 0U : 1U))
     return reject(call, fmt::format("too many arguments of {}", call.text), fmt::format("write {}()", call.text));
-  if (call.text == "MATCH_ROWTIME") return read_row(enclosing_.value_or(Reading()), time_, call, Type::timestamp);
+  if (call.text == "MATCH_ROWTIME")
+    return read_row(enclosing_.value_or(Reading()), match_.order_by.front().value, call, Type::timestamp);
   if (call.text == "MATCH_NUMBER")
     return add_reading({.kind = Reading::Kind::match_number, .name = "MATCH_NUMBER()"}, call, Type::number);
   Reading reading = position_of(call);
   reading.kind = Reading::Kind::classifier;
   reading.name = navigation_text(reading, "CLASSIFIER()");
-  return add_reading(std::move(reading), call, Type::string);
+  return add_reading(std::move(reading), call, {.kind = Type::Kind::string, .labels = &match_.variables});
 }
 
 Term MatchExpressions::read_row(Reading reading, const Expression& value, const Expression& source, Type wanted) {

@@ -3,6 +3,7 @@
 #include <map>
 
 #include "rowpattern/clause.h"
+#include "sql/match_syntax.h"
 #include "sql/scalar.h"
 
 namespace varpulis::sql {
@@ -17,10 +18,10 @@ class MatchExpressions final : private Resolver {
     Type type = Type::unknown;
   };
 
-  /// `time` is the first key of ORDER BY. All arguments outlive this object.
-  MatchExpressions(rowpattern::Clause& clause, const VariableNames& names, const Expression& time, Resolver& columns,
-                   Diagnostics& diagnostics)
-      : clause_(clause), names_(names), time_(time), columns_(columns), diagnostics_(diagnostics) {}
+  /// `match` has an ORDER BY, and outlives the types of the results. All arguments outlive this object.
+  MatchExpressions(rowpattern::Clause& clause, const VariableNames& names, const MatchRecognize& match,
+                   Resolver& columns, Diagnostics& diagnostics)
+      : clause_(clause), names_(names), match_(match), columns_(columns), diagnostics_(diagnostics) {}
 
   Added add_row_expression(const Expression& expression, Type wanted = Type::unknown);
   /// A formula for the value of a row expression at the start row.
@@ -55,7 +56,7 @@ class MatchExpressions final : private Resolver {
 
   rowpattern::Clause& clause_;
   const VariableNames& names_;
-  const Expression& time_;
+  const MatchRecognize& match_;
   Resolver& columns_;
   Diagnostics& diagnostics_;
   std::vector<vpl::Argument> arguments_;

@@ -11,6 +11,12 @@ Expression parsed_operation(const TokenCursor& in, std::string op, std::vector<E
   return {.kind = Expression::Kind::operation, .at = at, .text = std::move(op), .operands = std::move(operands)};
 }
 
+Expression parsed_call(const TokenCursor& in, std::string function, std::vector<Expression> operands) {
+  Expression call = parsed_operation(in, std::move(function), std::move(operands));
+  call.kind = Expression::Kind::call;
+  return call;
+}
+
 template <typename Rule>
 Expression parse_prefixed(TokenCursor& in, std::string op, Rule operand) {
   const SourceSpan first = in.take().at;
@@ -46,8 +52,8 @@ Expression parse_unary(TokenCursor& in) {
   Expression value = parse_operand(in);
   for (std::size_t height = 1; in.at_any({"[", ".", "::"}) && allows_height(in, height); ++height)
     value = in.accept("::") ? parse_cast_type(in, std::move(value)) : parse_subscript(in, std::move(value));
-  in.reject_any({"AT TIME ZONE"}, "in VPL, time functions take a zone: `hour(ts, \"Europe/Berlin\")`");
-  return value;
+  if (!in.accept("AT TIME ZONE")) return value;
+  return parsed_call(in, "AT_TIMEZONE", nodes::list(std::move(value), in.nested(parse_operand)));
 }
 
 template <typename Rule>
@@ -89,6 +95,15 @@ Expression parse_comparison(TokenCursor& in, Expression value) {
   return parsed_operation(in, op, std::move(operands));
 }
 
+/// At SIMILAR TO, RLIKE or REGEXP.
+Expression parse_pattern_test(TokenCursor& in, Expression value) {
+  const bool is_similar = in.accept("SIMILAR TO");
+  if (!is_similar) in.take();
+  std::vector<Expression> operands = nodes::list(std::move(value), parse_value(in));
+  if (is_similar && in.accept("ESCAPE")) operands.push_back(parse_value(in));
+  return parsed_call(in, is_similar ? "SIMILAR_TO" : "REGEXP_LIKE", std::move(operands));
+}
+
 Expression parse_predicate(TokenCursor& in) {
   if (in.at("NOT")) return parse_prefixed(in, "NOT", parse_predicate);
   const auto negated_if = [&](bool is_negated, Expression test) {
@@ -96,8 +111,9 @@ Expression parse_predicate(TokenCursor& in) {
   };
   Expression value = parse_value(in);
   const bool has_not = in.accept("NOT");
-  in.reject_any({"SIMILAR TO", "RLIKE", "REGEXP"}, "use REGEXP_LIKE(value, pattern)");
-  if (in.at_any({"IN", "BETWEEN", "LIKE", "ILIKE"}) || (!has_not && in.at_any({"=", "<>", "<", "<=", ">", ">="})))
+  if (in.at_any({"SIMILAR TO", "RLIKE", "REGEXP"}))
+    value = negated_if(has_not, parse_pattern_test(in, std::move(value)));
+  else if (in.at_any({"IN", "BETWEEN", "LIKE", "ILIKE"}) || (!has_not && in.at_any({"=", "<>", "<", "<=", ">", ">="})))
     value = negated_if(has_not, parse_comparison(in, std::move(value)));
   else if (has_not) in.fail_expected("IN, BETWEEN or LIKE");
   if (!in.accept("IS")) return value;

@@ -2,6 +2,7 @@
 #include <map>
 
 #include "sql/codes.h"
+#include "sql/dialects.h"
 #include "sql/parser.h"
 #include "sql/vpl_nodes.h"
 
@@ -160,6 +161,8 @@ MatchRecognize parse_match(TokenCursor& in) {
   if (!clause.within && in.accept("WITHIN")) clause.within = parse_interval(in);
   if (in.accept("DEFINE")) clause.definitions = in.list(parse_definition);
   if (!in.accept(")")) in.fail_expected("`)`", in.at_name() ? help : "");
+  for (NamedExpression& measure : clause.measures) standardize_match_functions(measure.value);
+  for (NamedExpression& definition : clause.definitions) standardize_match_functions(definition.value);
   return clause;
 }
 

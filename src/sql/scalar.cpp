@@ -1,17 +1,16 @@
 // Every operation becomes one call, which sema/lower_sql.h binds. Events have no schema, so types are checked at run
-// time. The types here only decide which strings are parsed as times, which leaves all other values unchanged.
+// time. The types here decide which strings are parsed as times, and keep the meaning of dates and decimals.
 #include "sql/scalar.h"
 
 #include <algorithm>
-#include <cctype>
 #include <charconv>
-#include <span>
 
 #include <fmt/format.h>
 
 #include "base/time.h"
 #include "sql/codes.h"
 #include "sql/signatures.h"
+#include "sql/terms.h"
 #include "sql/vpl_nodes.h"
 
 namespace varpulis::sql {
@@ -19,45 +18,20 @@ namespace {
 namespace scalar {
 
 using Kind = Expression::Kind;
-using Terms = std::vector<Term>;
+using namespace terms;
 
-std::string lower_case(std::string text) {
-  for (char& c : text) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-  return text;
-}
-
-Term applied(std::string_view operation, Terms operands, Type type, SourceSpan at) {
-  std::vector<vpl::Expression> values;
-  for (Term& each : operands) values.push_back(std::move(each.value));
-  return {
-      nodes::call(fmt::format("{}{}", operation.starts_with("sql.") ? "" : "sql.", operation), std::move(values), at),
-      type};
-}
-
-Term wrapped(std::string_view operation, Term operand, Type type) {
-  const SourceSpan at = operand.value.at;
-  return applied(operation, nodes::list(std::move(operand)), type, at);
-}
-
-Term word(std::string_view text, SourceSpan at) {
-  return {nodes::text(lower_case(std::string(text)), at), Type::string};
-}
-Term integer(std::int64_t value, SourceSpan at) { return {nodes::integer(value, at), Type::number}; }
-
-bool is_temporal(Type type) { return type == Type::timestamp || type == Type::interval; }
 bool is_months(const Expression& e) { return e.kind == Kind::interval && e.text == "MONTH"; }
 bool is_cast(const Expression& e) { return (e.text == "CAST" || e.text == "TRY_CAST") && e.operands.size() > 1; }
 bool is_arithmetic(const Expression& e) { return e.kind == Kind::operation && e.text.find_first_of("+-*/%") == 0; }
 
-Term as_time(Term term) {
-  if (is_temporal(term.type)) return term;
-  const std::string_view parse = term.type == Type::time_column ? "parse time column" : "parse times";
-  return wrapped("time", wrapped(parse, std::move(term), {}), Type::timestamp);
+bool is_whole_days(const Expression& e) {
+  return e.kind == Kind::interval && (is_months(e) || e.amount % ns_per_day == 0);
 }
 
-Term as_float(Term term) {
-  const SourceSpan at = term.value.at;
-  return applied("cast", nodes::list(wrapped("number", std::move(term), {}), word("double", at)), Type::number, at);
+Type literal_type(std::string_view digits) {
+  const std::size_t scale = digits.size() - digits.find('.') - 1;
+  if (digits.find_first_of("eE") != std::string_view::npos || scale > decimal_scale_max) return Type::number;
+  return {.kind = Type::Kind::number, .form = Type::Form::exact, .scale = static_cast<std::uint8_t>(scale)};
 }
 
 /// The type as far as the syntax shows it, so that no operand is resolved twice. Intervals count as timestamps.
@@ -67,16 +41,17 @@ Type apparent_type(const Expression& e) {
   if (e.kind != Kind::call && e.kind != Kind::operation) return Type::unknown;
   if (is_arithmetic(e) || e.text == "NEGATE")
     return std::ranges::count(e.operands, Type::timestamp, &apparent_type) > 0 ? Type::timestamp : Type::unknown;
-  if (const CastType* const type = is_cast(e) ? find_cast_type(e.operands[1].text) : nullptr) return type->result;
+  if (const CastType* const type = is_cast(e) ? find_cast_type(e.operands[1].text) : nullptr)
+    return {type->result.kind};
   const Signature* const function = find_function(e);
-  return function != nullptr ? function->result : Type::unknown;
+  return function != nullptr ? Type{function->result.kind} : Type::unknown;
 }
 
 /// Gives the operands whose role is `role` one type where times are among them, and returns their common type.
 Type unify(Terms& terms, std::string_view roles, char role) {
   const auto any_is = [&](Type type) {
     for (std::size_t i = 0; i < terms.size(); ++i) {
-      if (roles[i] == role && terms[i].type == type) return true;
+      if (roles[i] == role && terms[i].type.kind == type.kind) return true;
     }
     return false;
   };
@@ -90,9 +65,31 @@ Type unify(Terms& terms, std::string_view roles, char role) {
     const Type before = term.type;
     if (has_time) term = as_time(std::move(term));
     else if (may_be_times) term = wrapped("parse strings", std::move(term), before);
-    common = common.value_or(term.type) == term.type ? term.type : Type::unknown;
+    common = common_type(common.value_or(term.type), term.type);
   }
   return common.value_or(Type::unknown);
+}
+
+/// `+`, `-`, `*` or `%` with a decimal. Where the types do not give the scale, the values do.
+Term decimal_arithmetic(const std::string& op, Terms operands, SourceSpan at) {
+  const Type a = operands[0].type, b = operands[1].type;
+  const Type type = Type::decimal(op == "*" ? a.scale + b.scale : std::max(a.scale, b.scale),
+                                  !a.has_known_scale() || !b.has_known_scale());
+  if (op == "%" || !type.has_known_scale()) return applied("exact " + op, std::move(operands), type, at);
+  return without_float_error(applied(op, std::move(operands), type, at));
+}
+
+/// Narrows the type of the result of a function that keeps dates or decimals.
+Type narrowed_type(const Expression& call, std::string_view target, const Terms& operands, Type type) {
+  if (operands.empty()) return type;
+  if ((target == "date_trunc" || target == "date_add") && operands.back().type == Type::date) {
+    const std::string unit = ascii_upper(call.operands[0].text);
+    return target == "date_trunc" || is_among(unit, {"DAY", "WEEK", "MONTH", "QUARTER", "YEAR"}) ? Type::date : type;
+  }
+  const Type first = operands[0].type;
+  if (!first.is_decimal() || !is_among(target, {"round", "truncate", "floor", "ceil"})) return type;
+  const std::optional<std::int64_t> digits = operands.size() == 1 ? 0 : natural_number(call.operands[1]);
+  return digits && (*digits <= first.scale) ? Type::decimal(*digits) : first;
 }
 
 class Translator {
@@ -109,6 +106,8 @@ class Translator {
   Term argument(const Expression& e, char role, Type wanted) {
     switch (role) {
       case 'x': return term(e);
+      case 's': return is_in_zone(e) ? local_time(e) : as_text(term(e));
+      case 'l': return is_in_zone(e) ? local_time(e) : term(e, Type::timestamp);
       case 'u': return word(e.text, e.at);
       case 't': return term(e, Type::timestamp);
       case 'f': return as_float(term(e));
@@ -119,8 +118,18 @@ class Translator {
 
  private:
   Term fail(const char* which, const Expression& e, std::string message, std::string_view hint) {
-    diagnostics_.error(which, e.at, std::move(message)).help = hint;
-    return {nodes::null(e.at)};
+    return failed(diagnostics_, which, e.at, std::move(message), hint);
+  }
+
+  static bool is_in_zone(const Expression& e) {
+    return e.kind == Kind::call && e.text == "AT_TIMEZONE" && e.operands.size() == 2;
+  }
+
+  /// What clocks show in the zone, as a time in UTC.
+  Term local_time(const Expression& e) {
+    Terms operands = nodes::list(term(e.operands[0], Type::timestamp), Term{nodes::text("UTC", e.at)});
+    operands.push_back(term(e.operands[1]));
+    return applied("convert_tz", std::move(operands), Type::timestamp, e.at);
   }
 
   Term unresolved(const Expression& e, Type wanted) {
@@ -131,7 +140,7 @@ class Translator {
       case Kind::string: return {nodes::text(e.text, e.at), Type::string};
       case Kind::interval: return interval(e);
       case Kind::operation: return operation(e, wanted);
-      case Kind::call: return is_cast(e) ? cast(e) : function(e, wanted);
+      case Kind::call: return is_cast(e) ? cast(e, resolver_, diagnostics_) : function(e, wanted);
       case Kind::column:
       case Kind::star: break;
     }
@@ -144,7 +153,8 @@ class Translator {
     };
     const bool is_integer = text.find_first_of(".eE") == std::string::npos;
     if (std::int64_t value = 0; is_integer && reads(value)) return integer(value, e.at);
-    if (double value = 0; !is_integer && reads(value)) return {{vpl::FloatLiteral{value, text}, e.at}, Type::number};
+    if (double value = 0; !is_integer && reads(value))
+      return {{vpl::FloatLiteral{value, text}, e.at}, literal_type(text)};
     return fail(code::invalid, e, fmt::format("number {} is out of range", text), "integers and floats have 64 bits");
   }
 
@@ -167,10 +177,38 @@ class Translator {
     Terms terms;
     for (std::size_t i = 0; i < roles.size(); ++i)
       terms.push_back(argument(e.operands[i], roles[i], roles[i] == 'c' ? of_compared : wanted));
+    if (is_among(e.text, {"=", "<>", "IN", "IS DISTINCT FROM", "SIMPLE CASE", "DECODE", "NULLIF"}))
+      check_labels(e, roles, terms);
     for (const char role : {'c', 'v'}) {
       if (roles.find(role) != std::string_view::npos) type = unify(terms, roles, role);
     }
     return terms;
+  }
+
+  /// Warns of a literal that is compared with CLASSIFIER() and names no pattern variable.
+  void check_labels(const Expression& e, std::string_view roles, const Terms& terms) {
+    const std::vector<Identifier>* const labels = terms[0].type.labels ? terms[0].type.labels : terms[1].type.labels;
+    if (labels == nullptr || (terms[0].type.labels == nullptr && terms.size() > 2)) return;
+    for (std::size_t i = 0; i < roles.size(); ++i) {
+      const Expression& literal = e.operands[i];
+      if (roles[i] != 'c' || literal.kind != Kind::string) continue;
+      if (std::ranges::count(*labels, literal.text, &Identifier::canonical) == 0)
+        return warn_of_label(literal, *labels);
+    }
+  }
+
+  void warn_of_label(const Expression& literal, const std::vector<Identifier>& labels) {
+    std::vector<std::string> names(labels.size());
+    std::ranges::transform(labels, names.begin(), &Identifier::canonical);
+    const std::string upper = ascii_upper(literal.text);
+    const bool differs_in_case = std::ranges::count(names, upper) > 0;
+    diagnostics_
+        .warning(code::misleading, literal.at,
+                 fmt::format(
+                     "CLASSIFIER() never equals {}: {}", canonical_text(literal),
+                     differs_in_case ? "it returns unquoted names in upper case" : "the pattern has no such variable"))
+        .help = differs_in_case ? fmt::format("write '{}'", upper)
+                                : fmt::format("its values are '{}'", fmt::join(names, "', '"));
   }
 
   Term operation(const Expression& e, Type wanted) {
@@ -202,12 +240,13 @@ class Translator {
     while (roles.size() + 1 < e.operands.size()) roles += is_simple ? "cv" : "xv";
     Type type{};
     Terms terms = arguments(e, roles + 'v', wanted, type);
-    return applied("case", std::move(terms), type, e.at);
+    return applied(e.text == "DECODE" ? "decode" : "case", std::move(terms), type, e.at);
   }
 
   Term months_added(const Expression& time, std::int64_t months, SourceSpan at) {
-    return applied("date_add", nodes::list(word("month", at), integer(months, at), term(time, Type::timestamp)),
-                   Type::timestamp, at);
+    Term start = term(time, Type::timestamp);
+    const Type type = start.type == Type::date ? Type::date : Type::timestamp;
+    return applied("date_add", nodes::list(word("month", at), integer(months, at), std::move(start)), type, at);
   }
 
   Term arithmetic(const Expression& e, Type wanted) {
@@ -219,11 +258,21 @@ class Translator {
     Terms terms;
     for (const Expression& each : e.operands) terms.push_back(term(each, is_sum ? wanted : Type::unknown));
     const bool has_time = std::ranges::any_of(terms, &is_temporal, &Term::type);
+    const auto count = [&](Type type) {
+      return std::ranges::count(terms, type.kind, [](const Term& each) { return each.type.kind; });
+    };
+    if (is_sum && count(Type::timestamp) == 1 && count(Type::number) == 1)
+      return fail(code::invalid, e, fmt::format("cannot apply `{}` to a time and a number", e.text),
+                  fmt::format("write an interval, as in `t {} INTERVAL '1' DAY`", e.text));
+    if (!has_time && e.text != "/" && std::ranges::any_of(terms, &Type::is_decimal, &Term::type))
+      return decimal_arithmetic(e.text, std::move(terms), e.at);
     if (is_sum && (has_time || !adds)) unify(terms, "--", '-');
-    const auto count = [&](Type type) { return std::ranges::count(terms, type, &Term::type); };
     Type type = count(Type::number) >= (is_sum ? 1 : 2) ? Type::number : Type::unknown;
+    if (terms[0].type == Type::integer && terms[1].type == Type::integer) type = Type::integer;
     if (has_time)
       type = count(Type::timestamp) == 1 || (adds && count(Type::timestamp) == 2) ? Type::timestamp : Type::interval;
+    if (std::ranges::count(terms, Type::date, &Term::type) == 1 && std::ranges::any_of(e.operands, is_whole_days))
+      type = Type::date;
     return applied(e.text, std::move(terms), type, e.at);
   }
 
@@ -234,59 +283,41 @@ class Translator {
     if (e.is_distinct || e.semantics != Expression::Semantics::unspecified)
       return fail(code::invalid, e, fmt::format("DISTINCT, RUNNING and FINAL do not apply to {}", e.text),
                   "remove the keyword");
+    if (e.text == "DECODE") return choice(e, wanted);
     std::string roles;
     while (roles.size() < e.operands.size()) roles += signature->parameter(roles.size());
     Type type = signature->result;
     Terms terms = arguments(e, roles, wanted, type);
+    const std::string target = signature->target.empty() ? lower_case(e.text) : std::string(signature->target);
+    if (roles == "tu") std::swap(terms[0], terms[1]);
+    type = narrowed_type(e, target, terms, type);
     if (!signature->unit.empty())
       terms.insert(terms.begin(), word(signature->unit == "*" ? e.text : signature->unit, e.at));
-    if (roles == "tu") std::swap(terms[0], terms[1]);
-    if (roles == "xv") terms.push_back({nodes::null(e.at)});  // IF without an alternative
+    return call_of(e, target, std::move(terms), type);
+  }
+
+  /// Adapts the operands of the functions that have no target of their own.
+  static Term call_of(const Expression& e, const std::string& target, Terms terms, Type type) {
+    if (target == "case" && terms.size() == 2) terms.push_back({nodes::null(e.at)});
     if (e.text == "ILIKE") {
       for (Term& each : terms) each = wrapped("lower", std::move(each), {});
     }
-    return applied(signature->target.empty() ? lower_case(e.text) : std::string(signature->target), std::move(terms),
-                   type, e.at);
-  }
-
-  Term cast(const Expression& e) {
-    const Expression& value = e.operands[0];
-    const std::string& name = e.operands[1].text;
-    const CastType* const type = find_cast_type(name);
-    if (type == nullptr)
-      return fail(code::unsupported, e, fmt::format("type {} is not supported", name),
-                  "use BOOLEAN, BIGINT, DOUBLE, DECIMAL, VARCHAR, TIMESTAMP or DATE");
-    // Dates are days in UTC, whatever the time zone of the input.
-    const auto day = name == "DATE" && value.kind == Kind::string ? parse_time(value.text) : std::nullopt;
-    Terms terms = nodes::list(day ? Term{{vpl::TimestampLiteral{day->ns, value.text}, e.at}}
-                                  : argument(value, type->result == Type::timestamp ? 't' : 'x', {}),
-                              word(type->target, e.at));
-    const auto size = [&](std::size_t i, std::int64_t usual) {
-      return i < e.operands.size() ? number(e.operands[i], e.operands[i].text) : integer(usual, e.at);
-    };
-    if (type->bits > 0) terms.push_back(integer(type->bits, e.at));
-    if (type->target == "decimal") {
-      terms.push_back(size(2, 38));
-      terms.push_back(size(3, 0));
+    if (e.text == "CONCAT_WS") {
+      Term separator = std::move(terms.front());
+      terms.erase(terms.begin());
+      Term values = applied("array", std::move(terms), {}, e.at);
+      return applied(target, nodes::list(std::move(values), std::move(separator)), type, e.at);
     }
-    Term result = applied(lower_case(e.text), std::move(terms), type->result, e.at);
-    if (name == "DATE")
-      return applied("date_trunc", nodes::list(word("day", e.at), std::move(result)), type->result, e.at);
-    if (type->result != Type::string || e.operands.size() == 2) return result;
-    return applied("substring", nodes::list(std::move(result), integer(1, e.at), size(2, 0)), type->result, e.at);
+    if (target == "%" && std::ranges::any_of(terms, &Type::is_decimal, &Term::type))
+      return decimal_arithmetic(target, std::move(terms), e.at);
+    if (target != "round" || !type.is_decimal()) return applied(target, std::move(terms), type, e.at);
+    if (terms.size() == 1) terms.push_back(integer(0, e.at));
+    return applied("decimal", std::move(terms), type, e.at);
   }
 
   Resolver& resolver_;
   Diagnostics& diagnostics_;
 };
-
-std::string_view aggregate_function(const Signature& signature, const Expression& call, Diagnostics& diagnostics) {
-  if (!call.is_distinct || signature.parameters == "c") return signature.target;
-  if (call.text == "COUNT" && !call.operands.empty()) return "sql.count_distinct";
-  diagnostics.error(code::unsupported, call.at, fmt::format("{}(DISTINCT ...) is not supported", call.text)).help =
-      "use DISTINCT with COUNT, MIN or MAX, or remove duplicates with `.distinct` in VPL";
-  return signature.target;
-}
 
 }  // namespace scalar
 }  // namespace
@@ -295,43 +326,24 @@ Term translate_term(const Expression& expression, Resolver& resolver, Diagnostic
   return scalar::Translator(resolver, diagnostics).term(expression, wanted);
 }
 
+Term terms::argument(const Expression& value, char role, Resolver& resolver, Diagnostics& diagnostics, Type wanted) {
+  return scalar::Translator(resolver, diagnostics).argument(value, role, wanted);
+}
+
 vpl::Expression translate_condition(const Expression& expression, Resolver& resolver, Diagnostics& diagnostics) {
   Term term = translate_term(expression, resolver, diagnostics);
   if (term.type != Type::unknown && term.type != Type::boolean)
     diagnostics.error(code::invalid, expression.at, "a condition must be a boolean").help =
         "write a comparison, such as `x > 0`";
-  return scalar::wrapped("condition", std::move(term), Type::boolean).value;
+  return terms::wrapped("condition", std::move(term), Type::boolean).value;
 }
 
-vpl::Expression with_explicit_null(Term term) { return scalar::wrapped("result", std::move(term), {}).value; }
+vpl::Expression with_explicit_null(Term term) { return terms::wrapped("result", std::move(term), {}).value; }
 
-bool is_aggregate(const Expression& expression) {
-  return expression.kind == Expression::Kind::call && find_aggregate(expression.text) != nullptr;
-}
-
-AggregateCall aggregate_call(const Expression& call, Resolver& rows, Diagnostics& diagnostics, Type wanted) {
-  const Signature& signature = *find_aggregate(call.text);
-  if (!check_arguments(signature, call, diagnostics)) return {.function = "count"};
-  AggregateCall result{.function = std::string(scalar::aggregate_function(signature, call, diagnostics)),
-                       .type = signature.result};
-  if (result.function == "count" && (call.operands.empty() || call.operands[0].kind == Expression::Kind::star))
-    return result;
-  const char role = signature.parameter(0);
-  Term value = scalar::Translator(rows, diagnostics).argument(call.operands[0], role, wanted);
-  const Type type = value.type;
-  if (role == 'n' || role == 'c' || role == 'v') result.type = type;
-  if (role == 'n') value = scalar::wrapped("number", std::move(value), type);
-  // The strings of a time column are compared as times, and returned as written.
-  if (role == 'c' && type == Type::time_column)
-    value = scalar::wrapped("time", scalar::wrapped("tag strings", std::move(value), type), type);
-  result.argument = Term{with_explicit_null(std::move(value)), type};
-  return result;
-}
-
-Term translate_aggregate(const Expression& call, Resolver& rows, Diagnostics& diagnostics, Type wanted) {
-  AggregateCall parts = aggregate_call(call, rows, diagnostics, wanted);
-  return scalar::applied(parts.function, parts.argument ? nodes::list(std::move(*parts.argument)) : scalar::Terms(),
-                         parts.type, call.at);
+Term as_sort_key(Term term) {
+  const Type type = term.type;
+  if (type != Type::unknown && type != Type::string) return term;
+  return terms::wrapped("sort key", std::move(term), type);
 }
 
 }  // namespace varpulis::sql

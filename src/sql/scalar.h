@@ -3,13 +3,10 @@
 #include <optional>
 
 #include "base/diagnostic.h"
-#include "sql/expression_syntax.h"
+#include "sql/type.h"
 #include "vpl/ast.h"
 
 namespace varpulis::sql {
-
-/// `time_column`: the column that supplies the event time, as the input has it: a string, a number or a timestamp.
-enum class Type : std::uint8_t { unknown, boolean, number, string, timestamp, interval, time_column };
 
 /// A translated expression. NULL is either null or no value.
 struct Term {
@@ -26,7 +23,7 @@ class Resolver {
   [[nodiscard]] virtual std::optional<Term> resolve(const Expression& expression, Type wanted) = 0;
 };
 
-/// The result has the type Type::timestamp or interval if the former is `wanted`. After an error, it is null.
+/// The result is a timestamp, a date or an interval if Type::timestamp is `wanted`. After an error, it is null.
 [[nodiscard]] Term translate_term(const Expression& expression, Resolver& resolver, Diagnostics& diagnostics,
                                   Type wanted = Type::unknown);
 /// True or false, where unknown is false. It has no value only after an evaluation error.
@@ -34,10 +31,14 @@ class Resolver {
                                                   Diagnostics& diagnostics);
 /// The value for an output column or a key: NULL is null. So is an error, which a catalog::Remark counts.
 [[nodiscard]] vpl::Expression with_explicit_null(Term term);
+/// The same value, with a warning at run time if it is a quoted number. For keys that are ordered across rows.
+[[nodiscard]] Term as_sort_key(Term term);
 
 struct AggregateCall {
-  std::string function;          // an aggregate of the catalog that takes no constants
-  std::optional<Term> argument;  // none for COUNT(*)
+  std::string function;               // an aggregate of the catalog
+  std::optional<Term> argument = {};  // none for COUNT(*)
+  /// The aggregate "sql.packed_" + `function` accepts an array of both arguments instead.
+  std::optional<Term> second = {};
   Type type = Type::unknown;
 };
 
@@ -45,6 +46,8 @@ struct AggregateCall {
 /// The parts of translate_aggregate().
 [[nodiscard]] AggregateCall aggregate_call(const Expression& call, Resolver& rows, Diagnostics& diagnostics,
                                            Type wanted = Type::unknown);
+/// The value of the call, from the result of its AggregateCall.
+[[nodiscard]] Term finish_aggregate(const Expression& call, Term result);
 /// An argument of `.aggregate` for a call for which is_aggregate(). `rows` resolves the arguments of the call.
 [[nodiscard]] Term translate_aggregate(const Expression& call, Resolver& rows, Diagnostics& diagnostics,
                                        Type wanted = Type::unknown);

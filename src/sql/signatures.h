@@ -7,8 +7,9 @@ namespace varpulis::sql {
 struct Signature {
   std::string_view names;   // in upper case, separated by spaces
   std::string_view target;  // see sema/lower_sql.h; empty: the name in lower case
-  /// A letter for each: `x` any value, `n` number or interval, `f` converted to a float, `b` boolean, `t` time, `u` unit
-  /// of time, `v` gives the result its type, `c` is also compared. Upper case is optional; `+` repeats the last one.
+  /// A letter for each: `x` any value, `n` number or interval, `f` converted to a float, `s` shown as text, `b` boolean,
+  /// `t` time, `l` time that may have AT TIME ZONE, `u` unit of time, `q` quantile, `v` gives the result its type, `c` is
+  /// also compared. Upper case is optional; `+` repeats the last one.
   std::string_view parameters;
   Type result = Type::unknown;
   std::string_view unit = {};  // an implied first argument; `*` is the name of the function

@@ -76,7 +76,7 @@ class MatchTranslation {
       : match_(match),
         input_(input),
         diagnostics_(diagnostics),
-        expressions_(clause_, names_, match.order_by.front().value, columns, diagnostics) {}
+        expressions_(clause_, names_, match, columns, diagnostics) {}
 
   TranslatedMatch run() {
     if (!add_pattern()) return {.call = {}, .output = {.columns = {}, .is_open = true}};
@@ -174,6 +174,7 @@ class MatchTranslation {
         reject(definition.name.at, fmt::format("`{}` is defined twice", definition.name.text),
                "combine the conditions with AND or OR");
       }
+      warn_of_bare_functions(definition.value);
       expressions_.define(variable, definition.value);
     }
   }
@@ -184,6 +185,15 @@ class MatchTranslation {
     const auto found = std::ranges::find_if(
         input_.columns, [&](const Column& column) { return expression.path.back().refers_to(column.name); });
     return found == input_.columns.end() ? nullptr : &*found;
+  }
+
+  void warn_of_bare_functions(const Expression& expression) {
+    for (const Expression& operand : expression.operands) warn_of_bare_functions(operand);
+    if (expression.path.size() != 1 || expression.path[0].is_quoted || input_column(expression) != nullptr) return;
+    const std::string name = expression.path[0].canonical();
+    if (!is_among(name, {"CLASSIFIER", "MATCH_NUMBER", "MATCH_SEQUENCE_NUMBER", "MATCH_ROW_NUMBER"})) return;
+    diagnostics_.warning(code::misleading, expression.at, fmt::format("{} without parentheses is a column", name))
+        .help = fmt::format("write {}() for the function, or put the name of the column in double quotes", name);
   }
 
   void pass_column(const Column* column) {
@@ -226,6 +236,7 @@ class MatchTranslation {
 
   void add_measures() {
     for (const NamedExpression& measure : match_.measures) {
+      warn_of_bare_functions(measure.value);
       const MatchExpressions::Added added = expressions_.add_measure(measure.value);
       const bool is_time = match_.rows != rowpattern::RowsPerMatch::all_with_unmatched && is_row_time(measure.value);
       add_output(measure.name, {.name = measure.name.text, .type = added.type, .is_event_time = is_time}, added.index);

@@ -1,76 +1,30 @@
-// The aggregates of SQL whose results differ from VPL's. A result is missing after an overflow or for mixed types.
+// The aggregates of SQL that select or collect values. A result is missing for mixed types.
+#include <map>
+
 #include "data/sql_value.h"
-#include "functions/inputs.h"
-#include "functions/window/value_ring.h"
-#include "functions/window/windowed_values.h"
-#include "sums/exact_sum.h"
+#include "data/text.h"
+#include "functions/sql/fold.h"
 
 namespace varpulis::functions {
 
 AggregateDescriptor collect_aggregate();
 AggregateDescriptor count_distinct_aggregate();
+AggregateDescriptor percentile_aggregate();
+AggregateDescriptor regr_intercept_aggregate();
+AggregateDescriptor regr_slope_aggregate();
 
 namespace {
 
-/// SUM or AVG of numbers or intervals.
-template <bool IsAverage>
-class SqlTotal {
- public:
-  SqlTotal() = default;
-  SqlTotal(SqlTotal&& other) noexcept { *this = std::move(other); }
-  SqlTotal& operator=(SqlTotal&& other) noexcept {
-    std::swap(sum_, other.sum_);
-    std::swap(reals_, other.reals_);
-    std::swap(intervals_, other.intervals_);
-    return *this;
-  }
-  ~SqlTotal() { sum_.release(); }
-
-  void add(const Value& value) { change(value, 1); }
-  void evict_first(ValueRing& rows) { change(rows[0], -1); }
-  [[nodiscard]] Value result(const ValueRing&) const {
-    if (sum_.count == 0) return Value::null();
-    if (intervals_ > 0 && std::cmp_not_equal(intervals_, sum_.count)) return {};
-    const std::uint64_t divisor = IsAverage ? sum_.count : 1;
-    if (intervals_ == 0 && (IsAverage || reals_ > 0)) return Value::real(sum_.total() / static_cast<double>(divisor));
-    const auto whole = static_cast<std::int64_t>(sum_.integers / divisor);
-    if (!IsAverage && whole != sum_.integers) return {};
-    return intervals_ > 0 ? data::interval(whole) : Value::integer(whole);
-  }
-  [[nodiscard]] std::uint64_t bytes() const { return sum_.heap_bytes(); }
-  void save(state::SnapshotWriter& to) const {
-    to.put(reals_);
-    to.put(intervals_);
-    sum_.save(to);
-  }
-  Result<void> load(state::SnapshotReader& from) {
-    VARPULIS_CHECK(from.get(reals_));
-    VARPULIS_CHECK(from.get(intervals_));
-    return sum_.load(from);
-  }
-
- private:
-  void change(const Value& value, std::int64_t sign) {
-    const auto apply = [&](auto x) { sign > 0 ? sum_.add(x) : sum_.remove(x); };
-    if (value.kind() == Kind::integer) {
-      apply(value.as_integer());
-    } else if (is_numeric_input(value)) {
-      apply(value.as_real());
-      reals_ += sign;
-    } else if (const std::optional<std::int64_t> ns = data::interval_ns(value)) {
-      apply(*ns);
-      intervals_ += sign;
-    }
-  }
-
-  sums::ExactSum sum_;
-  std::int64_t reals_ = 0, intervals_ = 0;
-};
-
 enum class SqlPick : std::uint8_t { min, max, first, last };
 
+/// `IsKeyed`: the values are arrays of the key that is compared and the result. Null and missing stay as they are.
+template <bool IsKeyed>
+const Value& picked_part(const Value& value, std::size_t index) {
+  return IsKeyed && value.kind() == Kind::array && value.as_array().size() == 2 ? value.as_array()[index] : value;
+}
+
 /// Selects one value. Sliding uses two stacks: each of the `front_` oldest rows holds the pick of the front from it on.
-template <SqlPick Pick>
+template <SqlPick Pick, bool IsKeyed = false>
 class SqlPicked {
  public:
   void add(const Value& value) { back_ = picked(back_, value); }
@@ -83,7 +37,8 @@ class SqlPicked {
     --front_;
   }
   [[nodiscard]] Value result(const ValueRing& rows) const {
-    return front_ == 0 || rows.size() == 0 ? back_ : picked(rows[0], back_);
+    const Value pick = front_ == 0 || rows.size() == 0 ? back_ : picked(rows[0], back_);
+    return picked_part<IsKeyed>(pick, 1);
   }
   [[nodiscard]] std::uint64_t bytes() const { return data::owned_bytes(back_); }
   void save(state::SnapshotWriter& to) const {
@@ -99,7 +54,7 @@ class SqlPicked {
   static Value picked(const Value& older, const Value& newer) {
     if (older.is_null() || newer.is_null()) return older.is_null() ? newer : older;
     if (Pick >= SqlPick::first) return Pick == SqlPick::first ? older : newer;
-    const std::partial_ordering order = data::sql_order(newer, older);
+    const std::partial_ordering order = data::sql_order(picked_part<IsKeyed>(newer, 0), picked_part<IsKeyed>(older, 0));
     if (order == std::partial_ordering::unordered) return {};
     return (Pick == SqlPick::min ? order < 0 : order > 0) ? newer : older;
   }
@@ -108,59 +63,90 @@ class SqlPicked {
   Value back_ = Value::null();
 };
 
-template <typename Fold>
-class SqlAccumulator final : public catalog::Accumulator {
+/// The least or greatest of values that are removed in any order.
+template <SqlPick Pick, bool IsKeyed>
+class SqlSortedValues {
+ public:
+  void change(const Value& value, int weight) {
+    const auto [entry, is_new] = counts_.try_emplace(value, 0);
+    if (is_new) owned_bytes_ += data::owned_bytes(entry->first);
+    entry->second += weight;
+    if (entry->second != 0) return;
+    owned_bytes_ -= std::min<std::uint64_t>(owned_bytes_, data::owned_bytes(entry->first));
+    counts_.erase(entry);
+  }
+  [[nodiscard]] Value result(const ValueRing&) const {
+    if (counts_.empty()) return Value::null();
+    const Value &least = counts_.begin()->first, &greatest = counts_.rbegin()->first;
+    if (counts_.size() > 1 && data::sql_order(picked_part<IsKeyed>(least, 0), picked_part<IsKeyed>(greatest, 0)) ==
+                                  std::partial_ordering::unordered)
+      return {};
+    return picked_part<IsKeyed>(Pick == SqlPick::min ? least : greatest, 1);
+  }
+  [[nodiscard]] std::uint64_t bytes() const { return counts_.size() * 64 + owned_bytes_; }
+
+ private:
+  std::map<Value, std::int64_t, SqlValueLess> counts_;
+  std::uint64_t owned_bytes_ = 0;
+};
+
+template <SqlPick Pick, bool IsKeyed = false>
+AggregateDescriptor sql_extreme(std::string_view name) {
+  return sql_fold<SqlPicked<Pick, IsKeyed>, SqlSortedValues<Pick, IsKeyed>>(name);
+}
+
+/// Values of one class can be compared.
+Kind sql_order_class(const Value& value) {
+  if (data::interval_ns(value)) return Kind::duration;
+  const Value& typed = data::for_comparison(value);
+  return typed.is_number() ? Kind::real : typed.kind();
+}
+
+/// MATCH_RECOGNIZE passes one value per row, so this receives the arguments of another aggregate as an array.
+template <AggregateDescriptor (*Describe)()>
+class SqlPacked final : public catalog::Accumulator {
  public:
   void add(Arguments arguments) override {
-    if (!arguments[0].is_absent()) fold_.add(arguments[0]);
+    if (arguments[0].kind() != Kind::array) return;
+    if (!inner_) start(arguments[0]);
+    inner_->add(arguments[0].as_array());
   }
-  [[nodiscard]] Value result() const override { return fold_.result({}); }
-  void reset() override { fold_ = Fold(); }
-  void save(state::SnapshotWriter& to) const override { fold_.save(to); }
-  Result<void> load(state::SnapshotReader& from) override { return fold_.load(from); }
-
- private:
-  Fold fold_;
-};
-
-/// A state of WindowedValues, whose policy is whether windows slide.
-template <typename Fold>
-class SqlWindow {
- public:
-  void add(bool sliding, const ValueReader& added, std::size_t i) {
-    Value value = added.null_if_missing(i);
-    fold_.add(value);
-    if (sliding) rows_.push_back(std::move(value));
+  [[nodiscard]] Value result() const override { return inner_ ? inner_->result() : Value::null(); }
+  void reset() override {
+    inner_.reset();
+    first_ = Value::null();
   }
-  void evict(std::uint32_t count) {
-    for (; count > 0 && rows_.size() > 0; --count, rows_.pop_front(1)) fold_.evict_first(rows_);
+  void save(state::SnapshotWriter& to) const override {
+    to.put(first_);
+    if (inner_) inner_->save(to);
   }
-  void append(bool, data::ColumnBuilder& results, std::size_t row) const { results.value(row, fold_.result(rows_)); }
-  [[nodiscard]] std::uint64_t bytes() const { return fold_.bytes() + rows_.bytes(); }
-  void save(state::SnapshotWriter& to) const {
-    fold_.save(to);
-    rows_.save(to);
-  }
-  Result<void> load(state::SnapshotReader& from) {
-    VARPULIS_CHECK(fold_.load(from));
-    return rows_.load(from);
+  Result<void> load(state::SnapshotReader& from) override {
+    reset();
+    Value first;
+    VARPULIS_CHECK(from.get(first));
+    if (first.kind() != Kind::array) return {};
+    start(std::move(first));
+    return inner_->load(from);
   }
 
  private:
-  Fold fold_;
-  ValueRing rows_;
+  void start(Value first) {
+    static const auto make = Describe().make;
+    first_ = std::move(first);
+    inner_ = make(first_.as_array());
+  }
+
+  Value first_ = Value::null();  // has the constants
+  std::unique_ptr<Accumulator> inner_;
 };
 
-template <typename Fold>
-AggregateDescriptor sql_fold(std::string_view name) {
+template <AggregateDescriptor (*Describe)()>
+AggregateDescriptor sql_packed(std::string_view name) {
   return {
       .name = name,
       .parameters = {{.name = "x"}},
       .make = [](Arguments) -> std::unique_ptr<catalog::Accumulator> {
-        return std::make_unique<SqlAccumulator<Fold>>();
-      },
-      .make_windowed = [](Arguments, bool sliding) -> std::unique_ptr<catalog::WindowedAggregate> {
-        return std::make_unique<WindowedValues<SqlWindow<Fold>, bool>>(sliding);
+        return std::make_unique<SqlPacked<Describe>>();
       },
   };
 }
@@ -188,12 +174,35 @@ std::array<Value, 2> skipping_nulls() { return {Value(), Value::text("skip")}; }
 
 }  // namespace
 
-AggregateDescriptor sql_sum_aggregate() { return sql_fold<SqlTotal<false>>("sql.sum"); }
-AggregateDescriptor sql_avg_aggregate() { return sql_fold<SqlTotal<true>>("sql.avg"); }
-AggregateDescriptor sql_min_aggregate() { return sql_fold<SqlPicked<SqlPick::min>>("sql.min"); }
-AggregateDescriptor sql_max_aggregate() { return sql_fold<SqlPicked<SqlPick::max>>("sql.max"); }
-AggregateDescriptor sql_first_value_aggregate() { return sql_fold<SqlPicked<SqlPick::first>>("sql.first_value"); }
-AggregateDescriptor sql_last_value_aggregate() { return sql_fold<SqlPicked<SqlPick::last>>("sql.last_value"); }
+bool SqlValueLess::operator()(const Value& a, const Value& b) const {
+  const Kind kind = sql_order_class(a);
+  if (const Kind other = sql_order_class(b); kind != other) return kind < other;
+  if (kind == Kind::array) return std::ranges::lexicographical_compare(a.as_array(), b.as_array(), *this);
+  if (kind == Kind::duration) return data::interval_ns(a) < data::interval_ns(b);
+  if (kind == Kind::map) return data::display(a) < data::display(b);
+  if (kind == Kind::text) return a.as_text() < b.as_text();
+  const std::partial_ordering order = data::sql_order(data::for_comparison(a), data::for_comparison(b));
+  if (std::is_lt(order) || std::is_gt(order)) return std::is_lt(order);
+  // Equal values may be written differently, and the result must not depend on which came first.
+  if (a.kind() != b.kind()) return a.kind() < b.kind();
+  return a.kind() == Kind::text ? a.as_text() < b.as_text() : a.kind() == Kind::real && a.bits() < b.bits();
+}
+
+AggregateDescriptor sql_min_aggregate() { return sql_extreme<SqlPick::min>("sql.min"); }
+AggregateDescriptor sql_max_aggregate() { return sql_extreme<SqlPick::max>("sql.max"); }
+AggregateDescriptor sql_min_by_aggregate() { return sql_extreme<SqlPick::min, true>("sql.min_by"); }
+AggregateDescriptor sql_max_by_aggregate() { return sql_extreme<SqlPick::max, true>("sql.max_by"); }
+AggregateDescriptor sql_first_value_aggregate() { return sql_fold<SqlPicked<SqlPick::first>, void>("sql.first_value"); }
+AggregateDescriptor sql_last_value_aggregate() { return sql_fold<SqlPicked<SqlPick::last>, void>("sql.last_value"); }
+AggregateDescriptor sql_packed_percentile_aggregate() {
+  return sql_packed<&percentile_aggregate>("sql.packed_percentile");
+}
+AggregateDescriptor sql_packed_regr_slope_aggregate() {
+  return sql_packed<&regr_slope_aggregate>("sql.packed_regr_slope");
+}
+AggregateDescriptor sql_packed_regr_intercept_aggregate() {
+  return sql_packed<&regr_intercept_aggregate>("sql.packed_regr_intercept");
+}
 
 AggregateDescriptor sql_array_agg_aggregate() {
   return {
@@ -211,6 +220,7 @@ AggregateDescriptor sql_count_distinct_aggregate() {
       .make = [](Arguments) { return count_distinct_aggregate().make(skipping_nulls()); },
       .make_windowed = [](Arguments,
                           bool sliding) { return count_distinct_aggregate().make_windowed(skipping_nulls(), sliding); },
+      .make_retractable = [](Arguments) { return retractable_count_distinct(true); },
   };
 }
 

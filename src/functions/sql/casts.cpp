@@ -1,6 +1,7 @@
 // CAST, and the functions of SQL that convert or round as it does.
 #include <cmath>
 
+#include "data/decimal.h"
 #include "data/sql_value.h"
 #include "data/text.h"
 #include "data/value_limits.h"
@@ -47,6 +48,12 @@ Value sql_concat(Arguments x, const CallContext&) { return joined_varchars(x, ""
 Value sql_array_join(Arguments x, const CallContext&) {
   if (x[0].kind() != Kind::array || x[1].kind() != Kind::text) return {};
   return joined_varchars(x[0].as_array(), x[1].as_text());
+}
+
+/// Null if all values are.
+Value sql_listagg(Arguments x, const CallContext& context) {
+  const bool has_none = x[0].kind() == Kind::array && std::ranges::all_of(x[0].as_array(), &Value::is_null);
+  return has_none ? Value::null() : sql_array_join(x, context);
 }
 
 /// Halves are rounded away from zero. The type stays.
@@ -126,7 +133,7 @@ Value sql_cast(Arguments x, const CallContext&) {
   if (type == "int") return cast_to_integer(value, x[2].as_integer());
   Value real = convert({&value, 1}, {});
   if (type == "double" || real.is_missing()) return real;
-  real = rounded_to_digits(real, x[3].as_integer());
+  real = Value::real(data::rounded_decimal(real.as_real(), data::decimal_factor(x[3].as_integer())));
   return std::fabs(real.as_real()) < std::pow(10.0, x[2].as_double() - x[3].as_double()) ? real : Value();
 }
 
@@ -141,6 +148,7 @@ FunctionDescriptor sql_cast_function() { return {.name = "sql.cast", .call = &sq
 FunctionDescriptor sql_try_cast_function() { return {.name = "sql.try_cast", .call = &sql_try_cast}; }
 FunctionDescriptor sql_concat_function() { return {.name = "sql.concat", .call = &sql_concat}; }
 FunctionDescriptor sql_array_join_function() { return {.name = "sql.array_join", .call = &sql_array_join}; }
+FunctionDescriptor sql_listagg_function() { return {.name = "sql.listagg", .call = &sql_listagg}; }
 FunctionDescriptor sql_round_function() { return {.name = "sql.round", .call = &sql_round}; }
 FunctionDescriptor sql_floor_function() { return {.name = "sql.floor", .call = &sql_whole<false>}; }
 FunctionDescriptor sql_ceil_function() { return {.name = "sql.ceil", .call = &sql_whole<true>}; }

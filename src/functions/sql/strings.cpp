@@ -18,12 +18,6 @@ bool are_strings_then_integers(Arguments x, std::size_t strings) {
   return true;
 }
 
-std::size_t bytes_of_characters(std::string_view text, std::int64_t characters) {
-  std::size_t at = 0;
-  for (; characters > 0 && at < text.size(); --characters) at = next_character(text, at);
-  return at;
-}
-
 Value sql_substring(Arguments x, const CallContext&) {
   if (!are_strings_then_integers(x, 1)) return {};
   std::string_view text = x[0].as_text();

@@ -4,6 +4,7 @@
 
 #include "catalog/field_path.h"
 #include "catalog/notice.h"
+#include "catalog/sql_remarks.h"
 #include "data/amount.h"
 #include "data/quantity.h"
 #include "ops/rows/misnamed_field.h"
@@ -60,6 +61,21 @@ void warn_of_skipped_kind(std::string_view argument, data::Kind kind, const data
                                 argument, data::name(kind), hint));
 }
 
+void warn_of_quoted_numbers(const catalog::BoundExpression& argument, const data::Column& column,
+                            const data::Rows& rows, catalog::Effects& effects) {
+  const bool is_text = column.kind == data::ColumnKind::text;
+  if (!is_text && column.kind != data::ColumnKind::dynamic) return;
+  for (std::size_t i = 0; i < column.rows; ++i) {
+    if (!is_text && (column.values[i].kind() != data::Kind::text || column.values[i].as_amount() != nullptr)) continue;
+    const std::string_view text = is_text ? column.texts[i].view() : column.values[i].as_text();
+    if (!catalog::sql_remark::is_quoted_number(text)) continue;
+    if (const std::string subject = argument.text(); !catalog::sql_remark::is_cast(subject))
+      effects.warn_once(rows, i, "quoted numbers: " + subject,
+                        catalog::sql_remark::quoted_number_warning(subject, text));
+    return;
+  }
+}
+
 }  // namespace
 
 void warn_of_text(std::string_view argument, std::string_view text, const data::Rows& rows, std::size_t i,
@@ -103,6 +119,8 @@ void warn_of_counted_null(std::string_view call, const data::Rows& rows, std::si
 
 void report_counted_null(const catalog::BoundAggregate& call, const data::Column& column, const data::Rows& rows,
                          catalog::Effects& effects) {
+  if (call.descriptor->name == "sql.min" || call.descriptor->name == "sql.max")
+    warn_of_quoted_numbers(*call.arguments[0], column, rows, effects);
   if (call.descriptor->warns_of_null == nullptr || column.no_nulls() || !call.descriptor->warns_of_null(call.constants))
     return;
   for (std::size_t i = 0; i < column.rows; ++i) {

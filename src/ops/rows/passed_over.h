@@ -24,7 +24,8 @@ void warn_of_kinds(std::string_view argument, const data::Rows& rows, std::size_
 
 /// The i-th row has a null that a distinct count includes. `call`: its text without the closing parenthesis.
 void warn_of_counted_null(std::string_view call, const data::Rows& rows, std::size_t i, catalog::Effects& effects);
-/// That warning for the first null in `column`, the first argument of `call`, if its aggregate asks for it.
+/// That warning for the first null in `column`, the first argument of `call`, if its aggregate asks for it. Also warns
+/// of numbers in strings, which SQL's MIN and MAX order as text.
 void report_counted_null(const catalog::BoundAggregate& call, const data::Column& column, const data::Rows& rows,
                          catalog::Effects& effects);
 

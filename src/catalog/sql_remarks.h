@@ -1,0 +1,35 @@
+#pragma once
+// The remarks that only SQL makes.
+#include "catalog/evaluation.h"
+#include "catalog/numbers_as_text.h"
+
+namespace varpulis::catalog::sql_remark {
+
+// These continue Remark::Kind. Each operation marks only its first such row of a batch.
+inline constexpr Remark::Kind quoted_number{16};     // a sort key is a number in a string
+inline constexpr Remark::Kind inexact_decimal{17};   // a decimal has more digits than a float holds
+inline constexpr Remark::Kind integer_division{18};  // it dropped a remainder; reported only with the next kind
+inline constexpr Remark::Kind float_division{19};
+
+[[nodiscard]] inline bool is_for_first_row(Remark::Kind kind) { return kind >= quoted_number; }
+
+/// Numbers with leading zeros are meant to be ordered as text.
+[[nodiscard]] inline bool is_quoted_number(std::string_view text) {
+  return !(text.size() > 1 && text[0] == '0' && text[1] != '.') && number_spelled_by(text).has_value();
+}
+
+/// Whether an expression, by its text, has an explicit type.
+[[nodiscard]] inline bool is_cast(std::string_view subject) { return subject.starts_with("cast("); }
+
+/// `example` continues the sentence.
+[[nodiscard]] inline std::string text_order_warning(std::string_view subject, std::string_view example) {
+  return "`" + std::string(subject) + "` is ordered as text, not as numbers: " + std::string(example) +
+         ". Hint: write CAST(x AS DOUBLE), or CAST(x AS VARCHAR) to keep this order";
+}
+
+[[nodiscard]] inline std::string quoted_number_warning(std::string_view subject, std::string_view value) {
+  constexpr std::size_t shown_bytes_max = 40;
+  return text_order_warning(subject, "it has strings such as \"" + std::string(value.substr(0, shown_bytes_max)) + '"');
+}
+
+}  // namespace varpulis::catalog::sql_remark
