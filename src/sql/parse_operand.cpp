@@ -157,12 +157,11 @@ Expression parse_call(TokenCursor& in, Expression::Semantics semantics = Express
   in.expect(")");
   if (in.at("WITHIN GROUP")) parse_within_group(in, call);
   if (in.at("FILTER (")) parse_filter(in, call);
-  if (in.at_any({"OVER", "IGNORE NULLS", "RESPECT NULLS"})) {
-    parse_over(in, call);
-    return call;
-  }
-  if (call.text == "LAG" || call.text == "LEAD") call.text += without_over;
-  return in.has_failed() ? std::move(call) : in_standard_form(std::move(call));
+  const bool has_over = in.at_any({"OVER", "IGNORE NULLS", "RESPECT NULLS"});
+  if (!has_over && (call.text == "LAG" || call.text == "LEAD")) call.text += without_over;
+  parse_over(in, call);
+  if (has_over || in.has_failed()) return call;
+  return in_standard_form(std::move(call));
 }
 
 /// `DATE '2026-05-04'` and the like. A decimal has the digits with which it is written.

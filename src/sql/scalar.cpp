@@ -18,13 +18,16 @@ namespace {
 namespace scalar {
 
 using Kind = Expression::Kind;
-using namespace terms;
+using terms::applied, terms::as_float, terms::as_text, terms::as_time, terms::integer, terms::is_temporal,
+    terms::lower_case, terms::natural_number, terms::Terms, terms::without_float_error, terms::word, terms::wrapped;
 
 bool is_months(const Expression& e) { return e.kind == Kind::interval && e.text == "MONTH"; }
 bool is_cast(const Expression& e) { return (e.text == "CAST" || e.text == "TRY_CAST") && e.operands.size() > 1; }
 bool is_arithmetic(const Expression& e) { return e.kind == Kind::operation && e.text.find_first_of("+-*/%") == 0; }
 
 bool is_whole_days(const Expression& e) {
+  if (e.kind == Kind::operation && (e.text == "*" || e.text == "NEGATE"))
+    return std::ranges::any_of(e.operands, is_whole_days);
   return e.kind == Kind::interval && (is_months(e) || e.amount % ns_per_day == 0);
 }
 
@@ -87,6 +90,7 @@ Type narrowed_type(const Expression& call, std::string_view target, const Terms&
     return target == "date_trunc" || is_among(unit, {"DAY", "WEEK", "MONTH", "QUARTER", "YEAR"}) ? Type::date : type;
   }
   const Type first = operands[0].type;
+  if (target == "nullif" && type.is_decimal()) return first;
   if (!first.is_decimal() || !is_among(target, {"round", "truncate", "floor", "ceil"})) return type;
   const std::optional<std::int64_t> digits = operands.size() == 1 ? 0 : natural_number(call.operands[1]);
   return digits && (*digits <= first.scale) ? Type::decimal(*digits) : first;
@@ -118,7 +122,7 @@ class Translator {
 
  private:
   Term fail(const char* which, const Expression& e, std::string message, std::string_view hint) {
-    return failed(diagnostics_, which, e.at, std::move(message), hint);
+    return terms::failed(diagnostics_, which, e.at, std::move(message), hint);
   }
 
   static bool is_in_zone(const Expression& e) {
@@ -140,7 +144,7 @@ class Translator {
       case Kind::string: return {nodes::text(e.text, e.at), Type::string};
       case Kind::interval: return interval(e);
       case Kind::operation: return operation(e, wanted);
-      case Kind::call: return is_cast(e) ? cast(e, resolver_, diagnostics_) : function(e, wanted);
+      case Kind::call: return is_cast(e) ? terms::cast(e, resolver_, diagnostics_) : function(e, wanted);
       case Kind::column:
       case Kind::star: break;
     }
@@ -261,7 +265,8 @@ class Translator {
     const auto count = [&](Type type) {
       return std::ranges::count(terms, type.kind, [](const Term& each) { return each.type.kind; });
     };
-    if (is_sum && count(Type::timestamp) == 1 && count(Type::number) == 1)
+    const bool has_number = count(Type::number) > 0 || left.kind == Kind::number || right.kind == Kind::number;
+    if (is_sum && has_number && count(Type::timestamp) > 0 && count(Type::interval) == 0)
       return fail(code::invalid, e, fmt::format("cannot apply `{}` to a time and a number", e.text),
                   fmt::format("write an interval, as in `t {} INTERVAL '1' DAY`", e.text));
     if (!has_time && e.text != "/" && std::ranges::any_of(terms, &Type::is_decimal, &Term::type))

@@ -137,6 +137,7 @@ constexpr auto rejected_functions = std::to_array<RejectedFunctions>({
      "read the view from VPL, whose random() and uuid() are seeded"},
     {"PREV NEXT FIRST LAST CLASSIFIER MATCH_NUMBER MATCH_ROWTIME MATCH_PROCTIME MATCH_SEQUENCE_NUMBER MATCH_ROW_NUMBER",
      "is not allowed here", "use it in MEASURES or DEFINE; for a window, use FIRST_VALUE or LAST_VALUE"},
+    {"ROW_NUMBER RANK DENSE_RANK", "needs OVER", "add OVER (PARTITION BY key ORDER BY value)"},
     {"CURRENT_WATERMARK", "is not supported", "late rows are counted; in VPL, `.watermark(late_to: ...)` emits them"},
     {"LOG", "is not supported: its base and the order of its arguments differ between dialects",
      "use LN, LOG2, LOG10, or LN(x) / LN(base)"},
