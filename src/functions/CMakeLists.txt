@@ -19,4 +19,4 @@ varpulis_extensions(functions aggregate NAMES
   avg collect count count_distinct count_if ema first lag last lead max median min mode p95 p99 percentile rank regr_intercept regr_slope stddev sum variance
   sql_array_agg sql_avg sql_count_distinct sql_first_value sql_last_value sql_max sql_min sql_sum
   sql_avg_distinct sql_max_by sql_min_by sql_packed_percentile sql_packed_regr_intercept sql_packed_regr_slope sql_stddev_pop sql_sum_distinct
-  sql_var_pop)
+  sql_exact_sum sql_exact_sum_distinct sql_var_pop)

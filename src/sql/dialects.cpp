@@ -51,11 +51,11 @@ Expression difference(const std::string& unit, Expression call) {
   const bool counts_boundaries =
       unit != "MILLISECOND" &&
       (call.text == "DATETIME_DIFF" || is_among(unit, {"WEEK", "ISOWEEK", "MONTH", "QUARTER", "YEAR"}));
-  const auto time = [&](std::size_t i) {
+  const auto operand = [&](std::size_t i) {
     return counts_boundaries ? truncated(unit, std::move(call.operands[i])) : std::move(call.operands[i]);
   };
-  return node(Kind::call, "DATE_DIFF", call.at, node(Kind::string, unit == "ISOWEEK" ? "WEEK" : unit, call.at), time(1),
-              time(0));
+  return node(Kind::call, "DATE_DIFF", call.at, node(Kind::string, unit == "ISOWEEK" ? "WEEK" : unit, call.at),
+              operand(1), operand(0));
 }
 
 Expression renamed(Expression call, std::string name) {

@@ -67,10 +67,8 @@ Term as_text(Term term) {
 Term without_float_error(Term term) {
   const SourceSpan at = term.value.at;
   const Type type = term.type;
-  if (!type.is_decimal()) return term;
-  Terms operands = nodes::list(std::move(term));
-  if (type.has_known_scale()) operands.push_back(integer(type.scale, at));
-  return applied("decimal", std::move(operands), type, at);
+  if (type.form != Type::Form::decimal) return term;
+  return applied("decimal", nodes::list(std::move(term), integer(type.scale, at)), type, at);
 }
 
 Term failed(Diagnostics& diagnostics, const char* code, SourceSpan at, std::string message, std::string_view hint) {

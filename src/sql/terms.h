@@ -22,7 +22,7 @@ using Terms = std::vector<Term>;
 [[nodiscard]] Term as_float(Term term);
 /// A date or a decimal becomes its text. Other values know theirs at run time.
 [[nodiscard]] Term as_text(Term term);
-/// Removes the rounding error from the result of a calculation, if its type is a decimal.
+/// Removes the rounding error from the result of a calculation, if its type is a decimal of known scale.
 [[nodiscard]] Term without_float_error(Term term);
 
 /// `role` is a letter of Signature::parameters.

@@ -72,7 +72,8 @@ std::vector<vpl::Statement> translate_statements(std::span<const NamedQuery> sta
 
 }  // namespace
 
-vpl::Program translate(std::string_view text, std::uint32_t file, Diagnostics& diagnostics, const Options& options) {
+vpl::Program translate(std::string_view text, std::uint32_t file, Diagnostics& diagnostics,
+                       const Options& options) {
   const std::size_t errors = diagnostics.count(Severity::error);
   TokenCursor tokens(text, file, diagnostics);
   const std::vector<NamedQuery> statements = parse_statements(tokens);

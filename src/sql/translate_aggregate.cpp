@@ -76,6 +76,8 @@ AggregateCall aggregate_call(const Expression& call, Resolver& rows, Diagnostics
   const Type type = value.type;
   if (role == 'n' || role == 'c' || role == 'v') result.type = type;
   if (signature.target == "sql.avg" && type.kind == Type::Kind::number) result.type = Type::number;
+  if (signature.target == "sql.sum" && type.form == Type::Form::open_decimal)
+    result.function = call.is_distinct ? "sql.exact_sum_distinct" : "sql.exact_sum";
   if (signature.parameters == "vc") value = keyed(std::move(value), call.operands[1], rows, diagnostics);
   result.argument = Term{with_explicit_null(std::move(value)), type};
   if (signature.parameters == "fq") result.second = translate_term(call.operands[1], rows, diagnostics);

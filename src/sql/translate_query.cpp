@@ -317,8 +317,7 @@ void emit_rows(vpl::StreamDeclaration& stream, const Flow& /*flow*/) {
 }
 
 std::vector<Identifier> tables_read(const Query& query) {
-  std::vector<Identifier> tables =
-      query.from.subquery ? tables_read(*query.from.subquery) : std::vector{query.from.table};
+  std::vector<Identifier> tables = query.from.subquery ? tables_read(*query.from.subquery) : std::vector{query.from.table};
   for (const NamedQuery& item : query.with) std::ranges::move(tables_read(*item.query), std::back_inserter(tables));
   return tables;
 }

@@ -11,19 +11,9 @@ FunctionDescriptor sql_round_function();
 
 namespace {
 
-/// The number of 15 digits from which `x` differs only by the rounding errors of a sum.
-double nearest_short_decimal(double x) {
-  if (x == 0 || !std::isfinite(x)) return x;
-  const auto scale = data::decimal_digits_max - 1 - static_cast<std::int64_t>(std::floor(std::log10(std::fabs(x))));
-  if (scale < 0) return x;
-  const double rounded = data::rounded_decimal(x, data::decimal_factor(scale));
-  return std::fabs(rounded - x) <= std::fabs(x) * 0x1p-51 ? rounded : x;
-}
-
-/// (value[, scale])
+/// (value, scale)
 Value sql_decimal(Arguments x, const CallContext& context) {
   static const auto round = sql_round_function().call;
-  if (x.size() == 1) return x[0].kind() == Kind::real ? Value::real(nearest_short_decimal(x[0].as_real())) : x[0];
   if (x[0].kind() != Kind::real || x[1].kind() != Kind::integer || x[1].as_integer() < 0) return round(x, context);
   return Value::real(data::rounded_decimal(x[0].as_real(), data::decimal_factor(x[1].as_integer())));
 }

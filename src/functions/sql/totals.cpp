@@ -1,4 +1,7 @@
 // The numeric aggregates of SQL. A result is missing after an overflow or for mixed types.
+#include <map>
+
+#include "data/decimal.h"
 #include "data/sql_value.h"
 #include "functions/inputs.h"
 #include "functions/retractable_sum.h"
@@ -62,8 +65,53 @@ class SqlTotal {
   std::int64_t reals_ = 0, intervals_ = 0;
 };
 
-/// SUM(DISTINCT x) or AVG(DISTINCT x).
-template <bool IsAverage>
+/// SUM of decimals whose scale is not known in advance. It is rounded to the greatest scale of its values.
+class SqlDecimalTotal {
+ public:
+  void add(const Value& value) { change(value, 1); }
+  void evict_first(ValueRing& rows) { change(rows[0], -1); }
+  void change(const Value& value, std::int64_t sign) {
+    total_.change(value, sign);
+    if (value.kind() != Kind::real) return;
+    const auto entry = scales_.try_emplace(data::decimal_scale_of(value.as_real()).value_or(no_scale), 0).first;
+    entry->second += sign;
+    if (entry->second == 0) scales_.erase(entry);
+  }
+  [[nodiscard]] Value result(const ValueRing& rows) const {
+    Value sum = total_.result(rows);
+    if (sum.kind() != Kind::real || scales_.empty() || scales_.rbegin()->first == no_scale) return sum;
+    return Value::real(data::rounded_decimal(sum.as_real(), data::decimal_factor(scales_.rbegin()->first)));
+  }
+  [[nodiscard]] std::uint64_t bytes() const { return total_.bytes() + scales_.size() * 64; }
+  void save(state::SnapshotWriter& to) const {
+    total_.save(to);
+    to.put(std::uint64_t{scales_.size()});
+    for (const auto& [scale, count] : scales_) {
+      to.put(scale);
+      to.put(count);
+    }
+  }
+  Result<void> load(state::SnapshotReader& from) {
+    scales_.clear();
+    std::uint64_t entries = 0;
+    VARPULIS_CHECK(total_.load(from));
+    VARPULIS_CHECK(from.get(entries));
+    for (std::int64_t scale = 0; entries > 0; --entries) {
+      VARPULIS_CHECK(from.get(scale));
+      VARPULIS_CHECK(from.get(scales_[std::clamp<std::int64_t>(scale, 0, no_scale)]));
+    }
+    return {};
+  }
+
+ private:
+  static constexpr std::int64_t no_scale = 99;
+
+  SqlTotal<false> total_;
+  std::map<std::int64_t, std::int64_t> scales_;  // how many floats have each
+};
+
+/// One of the totals above, with DISTINCT.
+template <typename Total>
 class SqlDistinctTotal {
  public:
   void add(const Value& value) { change(value, 1); }
@@ -103,7 +151,7 @@ class SqlDistinctTotal {
   }
 
  private:
-  SqlTotal<IsAverage> total_;
+  Total total_;
   ValueMap<std::int64_t> counts_;
 };
 
@@ -150,8 +198,16 @@ class SqlPopulationSpread {
 
 AggregateDescriptor sql_sum_aggregate() { return sql_fold<SqlTotal<false>>("sql.sum"); }
 AggregateDescriptor sql_avg_aggregate() { return sql_fold<SqlTotal<true>>("sql.avg"); }
-AggregateDescriptor sql_sum_distinct_aggregate() { return sql_fold<SqlDistinctTotal<false>>("sql.sum_distinct"); }
-AggregateDescriptor sql_avg_distinct_aggregate() { return sql_fold<SqlDistinctTotal<true>>("sql.avg_distinct"); }
+AggregateDescriptor sql_sum_distinct_aggregate() {
+  return sql_fold<SqlDistinctTotal<SqlTotal<false>>>("sql.sum_distinct");
+}
+AggregateDescriptor sql_avg_distinct_aggregate() {
+  return sql_fold<SqlDistinctTotal<SqlTotal<true>>>("sql.avg_distinct");
+}
+AggregateDescriptor sql_exact_sum_aggregate() { return sql_fold<SqlDecimalTotal>("sql.exact_sum"); }
+AggregateDescriptor sql_exact_sum_distinct_aggregate() {
+  return sql_fold<SqlDistinctTotal<SqlDecimalTotal>>("sql.exact_sum_distinct");
+}
 AggregateDescriptor sql_var_pop_aggregate() { return sql_fold<SqlPopulationSpread<false>>("sql.var_pop"); }
 AggregateDescriptor sql_stddev_pop_aggregate() { return sql_fold<SqlPopulationSpread<true>>("sql.stddev_pop"); }
 

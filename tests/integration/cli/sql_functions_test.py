@@ -51,6 +51,7 @@ class Types(Queries):
         for query in [f"SELECT @ {DAY}", match("@")]:
             for value, wanted in [("SUM(x) > 0.30", False), ("SUM(x) || ''", "0.30"), ("SUM(x * n)", 0.9), ("MIN(x) + MAX(x) * 2", 0.3)]:
                 self.check(query.replace("@", value + " AS v").replace("FROM t", "FROM " + fees), [0.1] * 3, [wanted])
+        self.check(f"SELECT SUM(CAST(x AS DECIMAL(9, 2)) * n) AS v {DAY}", [1000.1, -1000], [0.3])
         self.check(match("COUNT(*) AS v", "SUM(CAST(x AS DECIMAL(3, 1))) <= 0.3"), [0.1] * 4, [3, 1])
         self.check(f"SELECT v || '' AS v FROM ({match('LAST(CAST(x AS DECIMAL(3, 2))) AS v')})", [0.1], ["0.10"])
 
