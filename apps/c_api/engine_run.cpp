@@ -42,14 +42,15 @@ Result<void> EngineRun::load(std::string_view state) {
 Result<void> EngineRun::feed(std::span<const varpulis_input> inputs, const app::Invocation& options) {
   Result<void> result;
   if (!inputs.empty()) {
+    const bool is_whole = options.has("complete") && deployment_.engine().next_position() == 0;
     // Evictions depend on the memory that rows occupy.
-    const bool may_skip = options.has("complete") && deployment_.engine().next_position() == 0 && !limits_state_;
+    const bool may_skip = is_whole && !limits_state_;
     // The threads end with the call, so that the host can fork.
     const bool has_files = std::ranges::all_of(inputs, [](const auto& each) { return !each.stream && !each.data; });
     const auto parallel = has_files ? app::parallel_reading(options_, program_.plan) : nullptr;
     const bool sorts = options.has("order") ? options.text("order") == "time" : program_.plan->sql.needs_time_order;
-    VARPULIS_TRY(const auto reader,
-                 open_inputs(inputs, *program_.plan, sorts, input_types_, may_skip ? &skipped_ : nullptr, parallel));
+    VARPULIS_TRY(const auto reader, open_inputs(inputs, *program_.plan, {.sorts = sorts, .is_whole = is_whole},
+                                                input_types_, may_skip ? &skipped_ : nullptr, parallel));
     begins_input_ = true;
     result = read_all(*reader);
     deployment_.drain();

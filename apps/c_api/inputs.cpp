@@ -74,19 +74,23 @@ Result<codec::ReaderOptions> reader_options_of(const varpulis_input& input, bool
 }  // namespace
 
 Result<std::unique_ptr<codec::EventReader>> open_inputs(std::span<const varpulis_input> inputs, const plan::Plan& plan,
-                                                        bool sorts, InputTypes& types, SkippedRows* skipped,
+                                                        InputUse use, InputTypes& types, SkippedRows* skipped,
                                                         const std::shared_ptr<const codec::ParallelReading>& parallel) {
-  const bool pushes_down = skipped != nullptr && !sorts && inputs.size() == 1 && inputs[0].stream != nullptr;
+  const bool pushes_down = skipped != nullptr && !use.sorts && inputs.size() == 1 && inputs[0].stream != nullptr;
+  // The reader of a SQL program looks ahead for its tables and optional time columns.
+  const bool rereads = use.sorts || pushes_down || (use.is_whole && !plan.sql.tables.empty()) ||
+                       std::ranges::any_of(plan.sql.tables, &sema::SqlTable::is_time_optional);
   std::vector<codec::ReaderOptions> all;
   for (const varpulis_input& input : inputs) {
-    VARPULIS_TRY(all.emplace_back(), reader_options_of(input, sorts, sorts || pushes_down));
+    VARPULIS_TRY(all.emplace_back(), reader_options_of(input, use.sorts, rereads));
     all.back().parallel = parallel;
     live::use_declarations(all.back(), plan);
+    all.back().sql.is_partial = !use.is_whole;
     if (input.stream != nullptr) VARPULIS_CHECK(check_stream_columns(all.back()));
     if (all.back().table.file) add_input_types(all.back(), types);
   }
   if (pushes_down) return open_with_pushdown(std::move(all.front()), plan, *skipped);
-  if (sorts) return codec::open_ordered_reader(all, {.temporary_directory = all.front().table.temporary_directory});
+  if (use.sorts) return codec::open_ordered_reader(all, {.temporary_directory = all.front().table.temporary_directory});
   return all.size() == 1 ? codec::open_reader(all.front()) : codec::open_merged_reader(all);
 }
 

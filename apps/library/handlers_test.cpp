@@ -54,6 +54,25 @@ TEST(EmbeddedProgram, an_invalid_time_column_is_reported_once) {
   EXPECT_NE(warnings[0].find("`soon` in the time column `ts`"), std::string::npos) << warnings[0];
 }
 
+TEST(EmbeddedProgram, events_without_any_time_are_rejected_and_counted) {
+  const Program::Result compiled =
+      Program::compile("SELECT * FROM T MATCH_RECOGNIZE (ORDER BY ts MEASURES A.v AS v PATTERN (A) DEFINE A AS v > 0)");
+  ASSERT_TRUE(compiled.program.has_value());
+  std::vector<std::int64_t> times;
+  std::vector<std::string> warnings;
+  Engine engine(*compiled.program,
+                {.output = [&](const Event& event) { times.push_back(event.time_ns); },
+                 .warning = [&](std::string_view, std::string_view message) { warnings.emplace_back(message); }});
+  engine.feed({.type = "T", .fields = {{"v", 1}}});
+  engine.feed({.type = "T", .fields = {{"ts", Value()}, {"v", 1}}});
+  engine.feed({.type = "T", .fields = {{"ts", 3}, {"v", 1}}});
+  engine.finish();
+  EXPECT_EQ(times, std::vector<std::int64_t>{3'000'000});
+  ASSERT_EQ(warnings.size(), 2U);
+  EXPECT_NE(warnings[0].find("`ts` is missing or null, so the event is rejected"), std::string::npos) << warnings[0];
+  EXPECT_TRUE(warnings[1].starts_with("2 events")) << warnings[1];
+}
+
 TEST(EmbeddedProgram, sql_takes_the_time_from_its_time_column) {
   const Program::Result compiled = Program::compile(
       "SELECT * FROM ticks MATCH_RECOGNIZE (ORDER BY id MEASURES A.v AS v PATTERN (A) DEFINE A AS v > 1)");

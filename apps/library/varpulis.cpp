@@ -184,24 +184,45 @@ struct Engine::Implementation final : HandlerSink {
   }
 
   void add_event(const Event& event) {
-    const plan::Plan& plan = *compiled->plan;
+    const std::optional<EventTime> time = time_of(event);
+    if (!time) return;
     data::EpochBuilder& builder = deployment.builder();
     data::TypeBuilder& type = builder.type(event.type);
-    data::Map fields;
     for (const auto& [name, value] : event.fields) {
-      if (plan.sql.needs_time_order) fields.set(name, to_internal(value));
       if (data::ColumnBuilder* column = type.field(name)) column->value(type.row(), to_internal(value));
     }
-    const auto time = live::time_in_column(plan, event.type, fields);
+    builder.end_event(type, *time);
+  }
+
+  /// No result: the event is rejected, because it has neither the time column of its table nor a time of its own.
+  std::optional<EventTime> time_of(const Event& event) {
     const EventTime given{event.time_ns};
-    builder.end_event(type, time.ok() ? time->value_or(given) : given);
-    if (!time.ok() && types_with_invalid_times.insert(event.type).second) warning(event.type, time.error().message());
+    if (!compiled->plan->sql.needs_time_order) return given;
+    data::Map fields;
+    for (const auto& [name, value] : event.fields) fields.set(name, to_internal(value));
+    const auto time = live::time_in_column(*compiled->plan, event.type, fields);
+    if (time.ok()) return time->value_or(given);
+    const bool is_rejected = event.time_ns == 0;
+    if (is_rejected ? rejected[event.type]++ == 0 : types_with_invalid_times.insert(event.type).second)
+      warning(event.type,
+              fmt::format(
+                  "{}, so the event {}. Hint: set the column to a timestamp, or select another one in the query",
+                  time.error().message(), is_rejected ? "is rejected" : "keeps the time with which it was submitted"));
+    return is_rejected ? std::nullopt : std::optional(given);
+  }
+
+  void finish() {
+    deployment.finish();
+    for (const auto& [type, count] : std::exchange(rejected, {})) {
+      if (count > 1) warning(type, fmt::format("{} events without a valid time column were rejected", count));
+    }
   }
 
   std::shared_ptr<const Program::Compiled> compiled;
   EngineOptions options;
   live::Deployment deployment;
   std::set<std::string> types_with_invalid_times;
+  std::map<std::string, std::uint64_t> rejected;  // by type
 };
 
 Engine::Engine(const Program& program, Handlers handlers, EngineOptions options)
@@ -231,7 +252,7 @@ void Engine::feed_batch(const std::vector<Event>& events) {
 
 void Engine::flush() { implementation_->deployment.feed(); }
 
-void Engine::finish() { implementation_->deployment.finish(); }
+void Engine::finish() { implementation_->finish(); }
 
 std::string Engine::save() {
   flush();

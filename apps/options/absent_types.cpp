@@ -80,7 +80,7 @@ std::vector<std::string> absent_types(const data::Projection& read, const std::v
   if (sentences.empty() && nothing_is_read)
     sentences.push_back(fmt::format(
         "the program reads events of type {}, but the input has only events of type {}. Hint: correct the type names, "
-        "or use --event-type for records without a type",
+        "use --event-type for records without a type, or ignore the types of the records with --type-field none",
         listed(absent), listed(unread)));
   // Some events of a type that is read, written in another way: without a word they would be missed.
   for (const std::string& type : others) {

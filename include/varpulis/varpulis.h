@@ -130,7 +130,8 @@ class Engine {
   Engine& operator=(Engine&&) noexcept;
 
   /// Feeds one event. Arrival order is the order of the calls.
-  /// If the event has a valid value in the time column of a SQL query, that replaces `time_ns`.
+  /// If the event has a valid value in the time column of a SQL query, that replaces `time_ns`. If it has neither
+  /// that nor a `time_ns` other than 0, it is rejected with a warning.
   void feed(const Event& event);
   /// Feeds the events in large batches, regardless of `batch_events`. Their outputs are delivered before it returns.
   void feed_batch(const std::vector<Event>& events);

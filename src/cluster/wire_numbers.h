@@ -8,7 +8,7 @@ namespace varpulis::cluster {
 
 auto members(Wire /*wire*/, A<hosting::Numbers> auto& of) {
   return std::tie(of.engine, of.read, of.input, of.sinks, of.measured, of.checkpoint_age, of.queue_pressure, of.quality,
-                  of.memory, of.key_samples);
+                  of.memory, of.key_samples, of.columns);
 }
 auto members(Wire /*wire*/, A<engine::Statistics> auto& of) {
   return std::tie(of.events, of.outputs, of.streams, of.tasks);

@@ -41,12 +41,20 @@ struct DeclaredFields {
 inline constexpr std::string_view own_time_fields[] = {"@timestamp", "UtcTime", "TimeCreated", "_timestamp",
                                                        "timestamp"};
 
+/// What a DeclaredTime means for the records of its type.
+enum class TimeNeed : std::uint8_t {
+  required,
+  optional,  // a record without the field has the time that it would have without the declaration
+  none,      // no record has a time
+};
+
 /// Where the time of one event type is, and how it is written, by its declaration.
 struct DeclaredTime {
   std::string event;
   std::string field;  // empty: the format's own rule
   TimeSpelling spelling;
   bool any_case_event = false;  // `event` matches regardless of ASCII case
+  TimeNeed need = TimeNeed::required;
 };
 
 /// What all decoders are told.
@@ -73,6 +81,8 @@ struct DecodeOptions {
   /// An earlier release began to read this input, and its results must be reproduced: a bare NaN makes a record bad, members beside
   /// `data` are dropped, and a CSV always has a header.
   bool has_legacy_rules = false;
+  /// Release 0.4 or an earlier one journaled these messages: one without a valid SQL time column has its arrival time.
+  bool accepts_untimed_rows = false;
   std::shared_ptr<const TimeFormat> time_format;  // null: any that is read without being told
   const TimeZone* time_zone = nullptr;            // of times that name none; null: UTC
   std::vector<DeclaredTime> declared_times;       // of single event types, before all else

@@ -24,7 +24,7 @@ inline constexpr auto cause_codes = std::to_array<std::string_view>(
      "rows_dropped", "rows_rejected", "dead_letters", "quota_limited", "quota_exhausted", "disk_low", "out_of_order",
      "source_unread", "source_stalled", "merge_overflow", "backfill_ahead", "state_evicted", "alerts_evicted",
      "clock_ahead", "memory_near_limit", "wrong_partitioning", "no_rule_applies", "rule_fields_missing",
-     "alerts_withheld"});
+     "alerts_withheld", "column_missing"});
 
 /// One of `cause_codes`. Any other literal does not compile.
 struct CauseCode {

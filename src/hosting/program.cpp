@@ -12,6 +12,7 @@
 #include "live/identity.h"
 #include "live/kept_events.h"
 #include "live/recorded_checkpoints.h"
+#include "live/sql_tables.h"
 #include "live/task_plans.h"
 #include "os/file_system.h"
 #include "os/signals.h"
@@ -377,8 +378,8 @@ Result<Program::Next> Program::step() {
     return until;
   }
   const engine::Engine& engine = deployment.engine();
-  const std::uint64_t before = engine.next_position(), bad_before = intake.counts().bad_records,
-                      events_before = engine.events();
+  const std::uint64_t before = engine.next_position(), events_before = engine.events();
+  const codec::ReadCounts read_before = intake.counts();
   const std::int64_t begun = surroundings_.clock.now();
   deployment.engine().observe_stages(samples_.is_wanted(begun) ? &samples_ : nullptr);
   sink_->timer().start();
@@ -396,7 +397,8 @@ Result<Program::Next> Program::step() {
   // What the journal gives again was counted when it came, and events that were handed over are counted by their route.
   const std::uint64_t requested = request_events() - std::exchange(requested_marks_, 0);
   if (intake.has_started()) brought_ += events - requested;
-  bad_records_ += intake.counts().bad_records - bad_before;
+  bad_records_ += intake.counts().bad_records - read_before.bad_records;
+  for (const std::string& warning : live::first_input_faults(*plan_, intake, read_before)) warn(warning);
   give_results();
   if (!step) return step.error();
   VARPULIS_CHECK(check_limits());
@@ -527,6 +529,7 @@ Numbers Program::numbers() {
   if (role().gets_marks()) omit_marks(numbers.input);
   if (key_sampler_) numbers.key_samples = key_sampler_->samples(surroundings_.clock.now());
   numbers.quality = instance_->source_quality();
+  numbers.columns = instance_->column_samples();
   return numbers;
 }
 

@@ -14,6 +14,7 @@
 #include "hosting/memory_pressure.h"
 #include "journal/journal.h"
 #include "letters/filter.h"
+#include "live/column_sample.h"
 #include "live/input_times.h"
 #include "live/intake_statistics.h"
 #include "live/key_sampler.h"
@@ -120,6 +121,7 @@ struct Numbers {
   std::optional<MemoryPressure> memory = {};      // none: it is not near a limit
   std::vector<live::KeySample> key_samples = {};  // of a task that reads its own partitions
   std::vector<Cause> key_conflicts = {};          // between those samples; only in the total of a pipeline
+  std::vector<live::ColumnSample> columns = {};   // that SQL queries read
 };
 
 /// What an independent task reports to the time keeper of its pipeline.

@@ -10,6 +10,7 @@
 #include "input/opened_input.h"
 #include "input/partitions.h"
 #include "input/shared_time.h"
+#include "input/table_files.h"
 #include "os/file_system.h"
 
 namespace varpulis::codec {
@@ -48,7 +49,8 @@ Result<void> add_to_set(const ReaderOptions& file, std::vector<ReaderOptions>& a
   return {};
 }
 
-void harmonize_files(std::vector<ReaderOptions>& all, const std::vector<std::size_t>& set) {
+/// Returns the files of the set.
+std::vector<ReaderOptions*> harmonize_files(std::vector<ReaderOptions>& all, const std::vector<std::size_t>& set) {
   static constexpr std::size_t open_files_max = 128, chunk_bytes_of_closed = Input::front_bytes_max;
   std::vector<ReaderOptions*> files;
   for (const std::size_t index : set) {
@@ -58,7 +60,7 @@ void harmonize_files(std::vector<ReaderOptions>& all, const std::vector<std::siz
     file.chunk_bytes = std::min(file.chunk_bytes, chunk_bytes_of_closed);
   }
   assign_partitions(files);
-  share_time_column(files);
+  return files;
 }
 
 }  // namespace
@@ -95,7 +97,12 @@ Result<std::vector<ReaderOptions>> expand_file_sets(std::span<const ReaderOption
       VARPULIS_CHECK(add_to_set(file, result, sets.back()));
     }
   }
-  for (const std::vector<std::size_t>& set : sets) harmonize_files(result, set);
+  std::vector<std::vector<ReaderOptions*>> files_of_sets;
+  files_of_sets.reserve(sets.size());
+  for (const std::vector<std::size_t>& set : sets) files_of_sets.push_back(harmonize_files(result, set));
+  assign_table_files(result, inputs.size() == 1);
+  for (const std::vector<ReaderOptions*>& files : files_of_sets) share_time_column(files);
+  put_untimed_files_first(result);
   return result;
 }
 

@@ -11,15 +11,10 @@
 #include "input/rewrite_check.h"
 #include "input/schema_check.h"
 #include "input/sorted_input.h"
-#include "os/file_system.h"
+#include "input/table_files.h"
 
 namespace varpulis::codec {
 namespace {
-
-bool can_be_read_twice(const ReaderOptions& options) {
-  if (options.text || options.table.file) return true;
-  return options.path != "-" && os::status(options.path).value.is_regular;
-}
 
 /// Keeps a copy of what is read.
 class SpoolingSource final : public ByteSource {
@@ -78,6 +73,7 @@ Result<Order> order_of(const ReaderOptions& options, std::unique_ptr<ByteSource>
   silent.bad_records = nullptr;
   silent.table.filters = nullptr;
   const bool needs_records = ordering.span != nullptr || ordering.not_after != EventTime::max();
+  if (options.sql.keeps_order && !needs_records) return Order::sorted;
   VARPULIS_TRY(auto records_source, RecordSource::open(silent, std::move(source)));
   if (!needs_records && options.needs_time_order && !options.only_table.empty())
     return order_by_decoding(std::move(records_source));
@@ -92,7 +88,7 @@ Result<Order> order_of(const ReaderOptions& options, std::unique_ptr<ByteSource>
       return Order::unsorted;
     widen(ordering.span, records);
     for (const Record& record : records) {
-      if (record.time < last) return Order::unsorted;
+      if (record.time < last && !options.sql.keeps_order) return Order::unsorted;
       last = record.time;
     }
     if (records_source->faults().stop()) return Order::sorted;
@@ -220,7 +216,7 @@ std::unique_ptr<EventReader> make_sorting_reader(RecordSources sources, std::spa
   PartSources parts;
   const SortedInput* previous = nullptr;
   for (std::size_t i = 0; i < sources.size(); ++i) {
-    if (orders[i] == Order::sorted) {
+    if (orders[i] == Order::sorted || sources[i]->keeps_order()) {
       parts.push_back(arrival_parts(std::move(sources[i])));
       continue;
     }
@@ -232,27 +228,10 @@ std::unique_ptr<EventReader> make_sorting_reader(RecordSources sources, std::spa
   return make_part_reader(std::move(parts));
 }
 
-}  // namespace
-
-Result<std::unique_ptr<EventReader>> open_ordered_reader(const ReaderOptions& options,
-                                                         const OrderingOptions& ordering) {
-  if (is_file_set(options)) return open_ordered_reader(std::span(&options, 1), ordering);
-  std::unique_ptr<ByteSource> again;
-  Order order = Order::unsorted;
-  if (can_be_read_twice(options)) {
-    VARPULIS_TRY(order, order_of(options, nullptr, ordering));
-  } else {
-    std::unique_ptr<ByteSource> live;
-    if (options.path == "-") {
-      live = standard_input();
-    } else {
-      VARPULIS_TRY(live, open_file(options.path));
-    }
-    VARPULIS_TRY(auto spool, TemporaryFile::create(ordering.temporary_directory));
-    VARPULIS_TRY(order, order_of(options, std::make_unique<SpoolingSource>(*live, *spool), ordering));
-    again = std::make_unique<SpooledSource>(std::move(live), std::move(spool));
-  }
-  VARPULIS_TRY(auto source, RecordSource::open(options, std::move(again)));
+/// `bytes` replaces the path, unless it is null.
+Result<std::unique_ptr<EventReader>> open_in_order(const ReaderOptions& options, std::unique_ptr<ByteSource> bytes,
+                                                   Order order, const OrderingOptions& ordering) {
+  VARPULIS_TRY(auto source, RecordSource::open(options, std::move(bytes)));
   if (order == Order::sorted && options.equal_times != EqualTimes::reverse)
     return make_arrival_reader(std::move(source));
   if (ordering.note && order == Order::unsorted)
@@ -260,6 +239,35 @@ Result<std::unique_ptr<EventReader>> open_ordered_reader(const ReaderOptions& op
   RecordSources sources;
   sources.push_back(std::move(source));
   return make_sorting_reader(std::move(sources), {}, ordering);
+}
+
+/// What is read ahead is kept in temporary files.
+Result<std::unique_ptr<EventReader>> open_ordered_pipe(ReaderOptions options, const OrderingOptions& ordering) {
+  std::unique_ptr<ByteSource> live;
+  if (options.path == "-") {
+    live = standard_input();
+  } else {
+    VARPULIS_TRY(live, open_file(options.path));
+  }
+  for (std::size_t i = 0; i < options.times.size(); ++i) {
+    if (options.times[i].need != TimeNeed::optional) continue;
+    VARPULIS_TRY(auto front, TemporaryFile::create(ordering.temporary_directory));
+    settle_optional_time(options, i, std::make_unique<SpoolingSource>(*live, *front));
+    live = std::make_unique<SpooledSource>(std::move(live), std::move(front));
+  }
+  VARPULIS_TRY(auto spool, TemporaryFile::create(ordering.temporary_directory));
+  VARPULIS_TRY(const Order order, order_of(options, std::make_unique<SpoolingSource>(*live, *spool), ordering));
+  return open_in_order(options, std::make_unique<SpooledSource>(std::move(live), std::move(spool)), order, ordering);
+}
+
+}  // namespace
+
+Result<std::unique_ptr<EventReader>> open_ordered_reader(const ReaderOptions& options,
+                                                         const OrderingOptions& ordering) {
+  if (is_file_set(options) || !options.sql.tables.empty()) return open_ordered_reader(std::span(&options, 1), ordering);
+  if (!can_be_read_twice(options)) return open_ordered_pipe(options, ordering);
+  VARPULIS_TRY(const Order order, order_of(options, nullptr, ordering));
+  return open_in_order(options, nullptr, order, ordering);
 }
 
 Result<std::unique_ptr<EventReader>> open_ordered_reader(std::span<const ReaderOptions> inputs,

@@ -47,7 +47,7 @@ std::unique_ptr<EventReader> make_arrival_reader(std::unique_ptr<RecordSource> s
 }
 
 Result<std::unique_ptr<EventReader>> open_reader(const ReaderOptions& options) {
-  if (is_file_set(options)) return open_merged_reader({&options, 1});
+  if (is_file_set(options) || !options.sql.tables.empty()) return open_merged_reader({&options, 1});
   VARPULIS_TRY(auto source, RecordSource::open(options));
   return make_arrival_reader(std::move(source));
 }

@@ -27,6 +27,23 @@ struct TimeWords {
   std::string zone;             // `Europe/Copenhagen`
   bool is_sql_column = false;   // a query names `field`, which may be marked (data/any_case.h)
   bool any_case_event = false;  // `event` matches regardless of ASCII case
+  TimeNeed need = TimeNeed::required;
+};
+
+/// A table that a SQL program reads from its input.
+struct QueriedTable {
+  std::string type;
+  bool any_case = false;    // records may spell the type in any ASCII case
+  bool is_untimed = false;  // other tables have a time column, and nothing needs a time of this one
+  friend bool operator==(const QueriedTable&, const QueriedTable&) = default;
+};
+
+/// How an input relates to the tables of a SQL program; see table_files.h.
+struct SqlFileOptions {
+  std::vector<QueriedTable> tables = {};  // empty once the input is assigned
+  bool is_partial = false;                // it is a part of a stream, so the absence of a type means nothing
+  bool keeps_order = false;               // it has rows that are processed in arrival order, so it is never sorted
+  std::string note = {};                  // about the assignment
 };
 
 struct ParallelReading;
@@ -70,6 +87,7 @@ struct ReaderOptions {
   std::shared_ptr<const ParallelReading> parallel = {};  // null: the caller's thread decodes everything
   std::string only_table = {};    // of a SQL program: the type of records that name none, whatever the file is called
   bool needs_time_order = false;  // the program expects finite input to be sorted
+  SqlFileOptions sql = {};
 };
 
 /// One input in arrival order. Errors: the input cannot be opened, its format cannot be told.

@@ -29,6 +29,11 @@ std::string source_name(const ReaderOptions& options) {
   return options.path == "-" ? "<stdin>" : one_line(options.path);
 }
 
+bool can_be_read_twice(const ReaderOptions& options) {
+  if (options.text || options.table.file) return true;
+  return options.path != "-" && os::status(options.path).value.is_regular;
+}
+
 RecordSource::RecordSource(const ReaderOptions& options, std::unique_ptr<ByteSource> source)
     : options_(options),
       faults_({.source = source_name(options),
@@ -46,7 +51,9 @@ Result<DecodeOptions> RecordSource::compiled(const ReaderOptions& options) {
   for (const TimeWords& words : options.times) {
     TimeSpelling spelling{
         .unit = result.time_unit, .format = nullptr, .zone = nullptr, .is_sql_column = words.is_sql_column};
-    if (!words.format.empty()) {
+    if (const std::optional<TimeUnit> unit = words.is_sql_column ? unit_of_format(words.format) : std::nullopt) {
+      spelling.unit = *unit;
+    } else if (!words.format.empty()) {
       VARPULIS_TRY(TimeFormat format, TimeFormat::compile(words.format));
       spelling.format = std::make_shared<const TimeFormat>(std::move(format));
     }
@@ -55,7 +62,8 @@ Result<DecodeOptions> RecordSource::compiled(const ReaderOptions& options) {
       result.declared_times.push_back({.event = words.event,
                                        .field = words.field,
                                        .spelling = std::move(spelling),
-                                       .any_case_event = words.any_case_event});
+                                       .any_case_event = words.any_case_event,
+                                       .need = words.need});
       continue;
     }
     if (words.field == "none") result.finds_time = false;
@@ -85,6 +93,8 @@ Result<std::unique_ptr<RecordSource>> RecordSource::open(const ReaderOptions& op
   }
   if (!input.note.empty())
     result->faults_.tell(input.note, fmt::format("{}: {}", result->name(), input.note), Severity::note);
+  if (!options.sql.note.empty())
+    result->faults_.tell("sql-table", fmt::format("{}: {}", result->name(), options.sql.note), Severity::note);
   if (const PathInTable* const listed = result->logged(); listed != nullptr && listed->live_file() == nullptr)
     result->faults_.tell("not-live", fmt::format("{} is not a current file of the {}, so its rows may be deleted or "
                                                  "duplicated. Hint: pass the folder, or a glob in quotes",

@@ -35,6 +35,10 @@ class RecordSource {
   void decode_record(const Record& record, const std::shared_ptr<const void>& keeper, data::EpochBuilder& builder);
   /// For other files of the same table. Empty: they need none. No result: this file shows no time.
   [[nodiscard]] std::optional<std::string> detect_time_column();
+  /// False: no record names its type. It may consume the input.
+  [[nodiscard]] Result<bool> may_name_types();
+  [[nodiscard]] const FormatDescriptor& format() const { return *options_.format; }
+  [[nodiscard]] bool keeps_order() const { return options_.sql.keeps_order; }
   /// Whether recognise() has found no place.
   [[nodiscard]] bool is_new() const { return is_new_; }
   [[nodiscard]] const PathInTable* logged() const { return options_.table.logged.get(); }
@@ -188,6 +192,8 @@ using RecordSources = std::vector<std::unique_ptr<RecordSource>>;
 
 /// Reads the source in arrival order.
 [[nodiscard]] std::unique_ptr<EventReader> make_arrival_reader(std::unique_ptr<RecordSource> source);
+
+[[nodiscard]] bool can_be_read_twice(const ReaderOptions& options);
 
 /// The name of an input in messages: its path, or "<stdin>".
 [[nodiscard]] std::string source_name(const ReaderOptions& options);

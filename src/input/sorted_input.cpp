@@ -19,7 +19,7 @@ SortedInput::SortedInput(std::unique_ptr<RecordSource> source, std::size_t input
       not_after_(ordering.not_after) {}
 
 Result<void> SortedInput::prepare() {
-  if (std::exchange(is_sorted_, true)) return {};
+  if (std::exchange(is_sorted_, true) || source_->keeps_order()) return {};
   std::vector<Record> scanned;
   const bool finds_seen_bytes = seen_.bytes == 0;
   StepCounts steps;
@@ -54,9 +54,18 @@ Result<void> SortedInput::prepare() {
   return records_.finish(is_turned);
 }
 
+Result<const Record*> SortedInput::next_unsorted() {
+  if (next_unsorted_ == unsorted_.size()) {
+    unsorted_.clear();
+    next_unsorted_ = 0;
+    VARPULIS_CHECK(source_->scan(unsorted_, sorted_records_per_scan));
+  }
+  return unsorted_.empty() ? nullptr : &unsorted_[next_unsorted_++];
+}
+
 Result<const Record*> SortedInput::head() {
   while (!is_at_head_) {
-    VARPULIS_TRY(head_, records_.next());
+    VARPULIS_TRY(head_, source_->keeps_order() ? next_unsorted() : records_.next());
     is_at_head_ = true;
     if (head_ == nullptr || to_pass_over_ == 0 || head_->offset >= seen_.bytes) break;
     --to_pass_over_;
@@ -102,6 +111,10 @@ InputPlace SortedInput::place() const {
 }
 
 Result<void> SortedInput::resume(std::vector<InputPlace>& places, Resumption& resumption) {
+  if (source_->keeps_order()) {
+    VARPULIS_CHECK(source_->resume(places, resumption));
+    return {};
+  }
   VARPULIS_TRY(const std::optional<std::size_t> found, source_->recognise(places));
   if (*found == places.size()) {
     resumption.other_inputs.push_back(source_->name());

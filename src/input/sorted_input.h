@@ -11,7 +11,7 @@ inline constexpr std::size_t sorted_records_per_scan = 8192;
 /// `span` may be null.
 void widen(TimeSpan* span, std::span<const Record> records);
 
-/// One input with its records sorted. It is decoded either by record or in parts.
+/// One input with its records sorted, unless it RecordSource::keeps_order(). It is decoded either by record or in parts.
 class SortedInput final : public PartSource {
  public:
   /// It is one of so many `inputs`, which share the memory.
@@ -31,10 +31,13 @@ class SortedInput final : public PartSource {
   [[nodiscard]] Result<void> decode(RecordCopier& copier, data::EpochBuilder& builder);
 
  private:
+  Result<const Record*> next_unsorted();
   Result<void> reject_future(std::vector<Record>& records);
 
   std::unique_ptr<RecordSource> source_;
   SortedRecords records_;
+  std::vector<Record> unsorted_;  // of the last scan, in place of records_
+  std::size_t next_unsorted_ = 0;
   std::size_t inputs_;
   TimeSpan* span_;
   EventTime not_after_;

@@ -4,14 +4,20 @@
 
 namespace varpulis::codec {
 
+std::optional<TimeUnit> unit_of_format(std::string_view format) {
+  if (format == "unix_s") return TimeUnit::seconds;
+  return format == "unix_ms" ? std::optional(TimeUnit::milliseconds) : std::nullopt;
+}
+
 Result<void> use_time_columns(const ReaderOptions& options, DecodeOptions& decode) {
   const std::string given = decode.time_field;
   for (DeclaredTime& declared : decode.declared_times) {
     TimeSpelling& spelling = declared.spelling;
     if (!spelling.is_sql_column) continue;
     const bool is_only = declared.event == options.only_table;
+    const bool is_given_beside = declared.need == TimeNeed::optional && !given.empty();  // for rows without the column
     // In other inputs, the option may be meant for the types without a time column.
-    if (!given.empty() && (is_only || declared.event == decode.event_type)) {
+    if (!given.empty() && !is_given_beside && (is_only || declared.event == decode.event_type)) {
       if (!data::name_matches(declared.field, given)) {
         return Error(
             ErrorCode::invalid_argument,
@@ -21,8 +27,12 @@ Result<void> use_time_columns(const ReaderOptions& options, DecodeOptions& decod
       }
       decode.time_field.clear();
     }
-    if (is_only) decode.is_sql_time = !spelling.format && spelling.zone == nullptr;
-    if (!spelling.format) spelling.format = decode.time_format;
+    const bool has_unit = spelling.unit != options.decode.time_unit;
+    if (is_only && decode.ignores_type_members) decode.time_unit = spelling.unit;  // there is no other type
+    if (is_only)
+      decode.is_sql_time = !spelling.format && spelling.zone == nullptr && spelling.unit == decode.time_unit &&
+                           !is_given_beside && !(has_unit && decode.time_format);
+    if (!spelling.format && !has_unit) spelling.format = decode.time_format;
     if (spelling.zone == nullptr) spelling.zone = decode.time_zone;
   }
   return {};

@@ -237,6 +237,7 @@ void InteractiveSession::begin(std::shared_ptr<const plan::Plan> plan) {
 Result<InteractiveSession::FileRead> InteractiveSession::inject_file(const std::string& path) {
   codec::ReaderOptions input{.path = path, .text = {}, .formats = &catalog_.formats()};
   if (plan_ && !plan_->sql.tables.empty()) live::use_declarations(input, *plan_);
+  input.sql.is_partial = true;
   VARPULIS_TRY(std::unique_ptr<codec::EventReader> file,
                input.needs_time_order ? codec::open_ordered_reader(input) : codec::open_reader(input));
   if (deployment_ == nullptr) use("");

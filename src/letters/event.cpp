@@ -44,6 +44,7 @@ Result<std::string> event_of(const Letter& letter, const plan::Plan& plan) {
       .path = "event", .text = std::move(line), .format = &codec::evt_format(), .bad_records = &cause};
   live::use_declarations(options, plan);
   options.decode.finds_time = false;
+  options.sql.is_partial = true;
   VARPULIS_TRY(const std::unique_ptr<codec::EventReader> reader, codec::open_reader(options));
   const data::Projection everything = data::Projection::all();
   data::EpochBuilder builder(everything);

@@ -97,6 +97,10 @@ std::vector<SourceQuality> Instance::source_quality() const {
   return monitor_ ? monitor_->statistics() : std::vector<SourceQuality>();
 }
 
+std::vector<ColumnSample> Instance::column_samples() const {
+  return monitor_ ? monitor_->columns().samples() : std::vector<ColumnSample>();
+}
+
 Result<std::unique_ptr<Intake>> Instance::open_intake(const std::shared_ptr<const plan::Plan>& plan) {
   Intake::Options options = *options_.intake;
   const ReaderRole* const reader = reader_role(plan);

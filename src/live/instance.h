@@ -12,6 +12,7 @@
 #include "codec/forwarding_reader.h"
 #include "live/alert_gate.h"
 #include "live/answer_journal.h"
+#include "live/column_sample.h"
 #include "live/deployment.h"
 #include "live/intake.h"
 #include "live/late_events.h"
@@ -178,6 +179,7 @@ class Instance {
   [[nodiscard]] std::vector<SinkStatistics> sink_statistics();
   /// Of the sources that have delivered events.
   [[nodiscard]] std::vector<SourceQuality> source_quality() const;
+  [[nodiscard]] std::vector<ColumnSample> column_samples() const;
   /// What has not reached sinks, a line each.
   [[nodiscard]] std::vector<std::string> losses() const;
   /// What could not be read, or was refused, so far is in the file of dead letters.

@@ -22,10 +22,11 @@ bool flattens_alike(const plan::Plan& one, const plan::Plan& other) {
          std::ranges::all_of(formats::windows::flattened_members, is_alike);
 }
 
-std::map<std::string, std::string> time_columns_of(const plan::Plan& plan) {
-  std::map<std::string, std::string> columns;
+auto time_columns_of(const plan::Plan& plan) {
+  std::map<std::string, std::tuple<std::string, std::string, bool>> columns;
   for (const sema::SqlTable& table : plan.sql.tables) {
-    if (!table.time_column.empty()) columns[table.type] = table.time_column;
+    if (!table.time_column.empty())
+      columns[table.type] = {table.time_column, table.time_format, table.is_time_optional};
   }
   return columns;
 }

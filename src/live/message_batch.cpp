@@ -16,8 +16,8 @@ namespace {
 // What a message has anew, as bits.
 constexpr unsigned new_topic = 1, new_time = 2, new_members = 4;
 // In the first message only.
-constexpr unsigned current_decoding = 8, guarded_times = 16, current_rules = current_decoding | guarded_times;
-constexpr unsigned broker_ties = 32;  // of a connector
+constexpr unsigned current_decoding = 8, guarded_times = 16, after_release_0_4 = 32;
+constexpr unsigned current_rules = current_decoding | guarded_times | after_release_0_4;
 constexpr unsigned active_connector = 64, active_part = 128;
 
 /// Sources mostly hand over the very same topic with each message.
@@ -35,7 +35,7 @@ void spell(const MessageBatchView& head, std::span<const catalog::SourceMessage>
   };
   put_number(head.arrival);
   for (const std::string_view text : {head.connector, head.part, head.place}) put_text(text);
-  const unsigned rules = head.has_legacy_rules ? 0 : current_rules | (head.connector.empty() ? 0 : broker_ties);
+  const unsigned rules = head.has_legacy_rules ? 0 : current_rules;
   const catalog::SourceMessage* before = &head.last;
   for (const catalog::SourceMessage& message : messages) {
     const unsigned news = (differ(message.topic, before->topic) ? new_topic : 0) |
@@ -130,7 +130,9 @@ MessageBatchView MessageBatchView::of(std::uint8_t kind, std::string_view bytes)
       !bytes.empty() && (kind != messages_entry || (static_cast<unsigned char>(bytes.front()) & current_decoding) == 0);
   view.is_guarded =
       !bytes.empty() && !view.has_legacy_rules && (static_cast<unsigned char>(bytes.front()) & guarded_times) != 0;
-  view.breaks_ties = view.is_guarded && (static_cast<unsigned char>(bytes.front()) & broker_ties) != 0;
+  const bool is_current = view.is_guarded && (static_cast<unsigned char>(bytes.front()) & after_release_0_4) != 0;
+  view.breaks_ties = is_current && !view.connector.empty();
+  view.accepts_untimed_rows = !bytes.empty() && !is_current;
   if (const unsigned flags = view.is_guarded ? static_cast<unsigned char>(bytes.front()) : 0; flags >= active_connector)
     view.activity = (flags & active_part) != 0 ? Activity::of_part : Activity::of_connector;
   return view;

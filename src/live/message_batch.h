@@ -51,7 +51,7 @@ enum class Activity : std::uint8_t { none, of_connector, of_part };
 /// connector, part and place. Then for each message a byte that says which of topic, time (8 bytes) and members differ
 /// from those of the message before, these, and the payload. A text has its size in front of it (4 bytes).
 /// A further bit in that byte of the first message is unset in batches of releases that had DecodeOptions::has_legacy_rules,
-/// and another in those of releases without a ClockGuard. A third is set if the merge orders equal times by the broker.
+/// and another in those of releases without a ClockGuard. A third is unset in those of release 0.4 and earlier ones.
 /// Two more store `activity`.
 struct MessageBatch {
   std::optional<std::size_t> input = std::nullopt;  // InputSpec::index; none: it was recovered, or no source made it
@@ -82,10 +82,11 @@ struct MessageBatchView {
   std::int64_t arrival = 0;
   std::string_view messages;
   std::uint8_t kind = messages_entry;
-  catalog::SourceMessage last = {};  // that was taken
-  bool has_legacy_rules = false;     // by which the run that journaled it has read it
-  bool is_guarded = false;           // that run had a ClockGuard
-  bool breaks_ties = false;          // see SplitMerge::Batch
+  catalog::SourceMessage last = {};   // that was taken
+  bool has_legacy_rules = false;      // by which the run that journaled it has read it
+  bool is_guarded = false;            // that run had a ClockGuard
+  bool breaks_ties = false;           // see SplitMerge::Batch
+  bool accepts_untimed_rows = false;  // as in DecodeOptions
   Activity activity = Activity::none;
 
   /// `kind`: one that has messages.

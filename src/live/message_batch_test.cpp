@@ -32,6 +32,15 @@ TEST(MessageBatch, gives_back_what_stays_changes_and_goes) {
   EXPECT_EQ(messages_in(batch.kind, batch.bytes), "1/// 2/a/5/m /a/5/m 4/b/5/n 5/// ");
 }
 
+TEST(MessageBatch, of_release_0_4_accepts_rows_without_their_time_column) {
+  const std::string_view events[] = {"{}"};
+  MessageBatch batch = request_batch({}, events);
+  EXPECT_FALSE(batch.view().accepts_untimed_rows || batch.view().breaks_ties);
+  constexpr char flags_of_0_4 = 24;
+  batch.bytes[batch.bytes.size() - batch.view().messages.size()] = flags_of_0_4;
+  EXPECT_TRUE(batch.view().accepts_untimed_rows && batch.view().is_guarded);
+}
+
 TEST(MessageBatch, of_a_request_has_the_bytes_and_lines_of_the_general_path) {
   for (std::size_t size = 0; size < 70; ++size) {
     std::string event = "{";

@@ -128,6 +128,7 @@ Result<void> RequestSplitter::divide(std::span<const std::string_view> events, c
   codec::pad(*text);
   const std::shared_ptr<const void> owner = text;
   faults_.times.arrival = arrival;
+  faults_.times.not_after = guard_.limit(arrival);
   decode({.bytes = {text->data(), size}, .is_last = true, .owner = &owner}, keys, marks);
   if (events_.size() != events.size()) {
     const std::string cause = faults_.stop() ? faults_.stop()->message() : "they are not one JSON object each";

@@ -40,6 +40,7 @@ void SourceMonitor::observe(const data::Epoch& epoch, std::span<const SourceRun>
   for (const SourceRun& run : runs) {
     if (Source& source = source_named(run.connector); !source.quality.is_read) find_unread(source, epoch, run, plan);
   }
+  if (!plan.sql.tables.empty()) columns_.observe(epoch, plan, clock_.now());
   note_ticks(epoch);
   if (epoch.in_order) return;
   for (const data::Rows& rows : epoch.types) {
@@ -137,7 +138,7 @@ void SourceMonitor::find_delayed(const data::Rows& rows, const data::Epoch& epoc
 }
 
 std::optional<std::int64_t> SourceMonitor::due_at() const {
-  std::int64_t due = has_delayed_ ? next_assessment_at_ : INT64_MAX;
+  std::int64_t due = std::min(has_delayed_ ? next_assessment_at_ : INT64_MAX, columns_.due_at());
   for (const Source& source : sources_) {
     due = std::min(due, source.unread_due_at.value_or(INT64_MAX));
     if (source.has_new_outliers) due = std::min(due, clock_.now());
@@ -150,6 +151,7 @@ std::vector<std::string> SourceMonitor::update(const plan::Plan& plan, const eng
   if (!due_at()) return warnings;
   const std::int64_t now = clock_.now();
   if (has_delayed_ && (is_final || now >= next_assessment_at_)) assess(plan, engine, warnings);
+  columns_.update(now, warnings);
   for (Source& source : sources_) {
     if (std::exchange(source.has_new_outliers, false)) {
       source.next_clock_warning_at = now + fast_clock_lasts;
@@ -218,6 +220,7 @@ void SourceMonitor::reset() {
     source = {.quality = {.connector = source.quality.connector,
                           .out_of_order = source.quality.out_of_order,
                           .outliers = source.quality.outliers}};
+  columns_ = {};
   counted_.clear();
   has_delayed_ = false;
 }

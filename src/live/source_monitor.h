@@ -1,5 +1,5 @@
 #pragma once
-// Finds the sources whose events miss deadlines, come from fast clocks, or are not read by any stream.
+// Finds the sources whose events miss deadlines, come from fast clocks, are not read by any stream, or lack a column.
 #include <map>
 #include <optional>
 #include <span>
@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "engine/engine.h"
+#include "live/column_watch.h"
 #include "live/intake.h"
 #include "live/late_events.h"
 #include "live/source_quality.h"
@@ -32,6 +33,7 @@ class SourceMonitor {
   /// For a new program version or state. Keeps only the totals.
   void reset();
   [[nodiscard]] std::vector<SourceQuality> statistics() const;
+  [[nodiscard]] const ColumnWatch& columns() const { return columns_; }
 
  private:
   /// Events that were behind the engine clock.
@@ -59,6 +61,7 @@ class SourceMonitor {
   Clock& clock_;
   LateEvents& late_events_;
   std::vector<Source> sources_;
+  ColumnWatch columns_;
   std::vector<std::uint64_t> counted_;  // by stream, at the last assessment; empty before the first disorder
   bool has_delayed_ = false;
   // The engine clock after the last epoch, before the latest run of ticks, and after it.

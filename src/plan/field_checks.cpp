@@ -6,6 +6,7 @@
 
 #include "catalog/input_columns.h"
 #include "data/amount.h"
+#include "data/any_case.h"
 #include "expr/structure.h"
 
 namespace varpulis::plan {
@@ -50,9 +51,14 @@ class StageFieldChecks {
 
   /// In SQL a missing field is NULL, which would hide a misspelled name.
   void add_columns(const catalog::FieldUse& use, std::uint32_t op) {
+    const auto is_optional_time = [this](const InputField& input) {
+      const auto table = std::ranges::find(plan_.sql.tables, input.type, &sema::SqlTable::type);
+      return table != plan_.sql.tables.end() && table->is_time_optional &&
+             data::name_matches(table->time_column, data::unmarked(input.field));
+    };
     for (const std::string& field : use.fields) {
       Side side = side_of(field, {.stage = &stage_, .op = op});
-      if (!side.origins.empty())
+      if (!side.origins.empty() && std::ranges::none_of(side.origins, is_optional_time))
         into_.checks.push_back(
             {.need = Need::column, .stage = stage_.rank, .op = op, .name = field, .origins = std::move(side.origins)});
     }
@@ -213,6 +219,20 @@ class StageFieldChecks {
 
 KindSet kind_set_of(const data::Value& value) {
   return kind_bit(value.kind()) | kind_bit(data::for_calculation(value).kind());
+}
+
+std::string_view missing_column_hint(std::string_view column) {
+  static constexpr std::pair<std::string_view, std::string_view> pseudo_columns[] = {
+      {"classifier", "for the pattern variable of a row, write CLASSIFIER()"},
+      {"match_number", "for the number of a match, write MATCH_NUMBER()"},
+      {"rownum", "to number the rows, write ROW_NUMBER() OVER (ORDER BY ts), where `ts` is the time column"},
+      {"rowid", "to number the rows, write ROW_NUMBER() OVER (ORDER BY ts), where `ts` is the time column"},
+      {"rowtime", "for the time of a row, name the time column or write `$rowtime`"},
+      {"proctime", "for the processing time, write PROCTIME()"}};
+  for (const auto& [name, hint] : pseudo_columns) {
+    if (data::equal_in_any_case(name, column)) return hint;
+  }
+  return "check the name; strings need single quotes";
 }
 
 FieldChecks field_checks(const Plan& plan) {

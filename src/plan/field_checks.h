@@ -30,6 +30,9 @@ struct FieldChecks {
   std::set<std::pair<std::uint32_t, std::string>> may_be_text;
 };
 
+/// For a column that no event has. Other SQL engines supply some names themselves.
+[[nodiscard]] std::string_view missing_column_hint(std::string_view column);
+
 /// Sigma rules get no checks, because they are written for many kinds of logs.
 [[nodiscard]] FieldChecks field_checks(const Plan& plan);
 

@@ -328,6 +328,11 @@ std::shared_ptr<const Plan> make_plan(BoundProgram program, const PlanOptions& o
   plan->input = program.input;
   plan->sql = std::move(program.sql);
   add_any_case_tables(plan->sql, plan->projection);
+  for (const sema::SqlTable& table : plan->sql.tables) {
+    // Rows without the column are processed in arrival order.
+    if (table.is_time_optional && plan->projection.find(table.type) != nullptr)
+      plan->projection.add_field(table.type, table.time_column);
+  }
   for (Component& component : plan->components) component.division = division(*plan, {&component, 1});
   return plan;
 }

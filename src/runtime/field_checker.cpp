@@ -47,10 +47,8 @@ std::string kind_set_text(plan::KindSet kinds) {
 
 std::string absent_field_warning(const plan::FieldCheck& check, const plan::InputField& input) {
   if (check.need == plan::FieldCheck::Need::column)
-    return fmt::format(
-        "column `{}` is missing in the sampled events of `{}`, so it is NULL there. Hint: check the name; "
-        "strings need single quotes",
-        input.field, input.type);
+    return fmt::format("column `{}` is missing in the sampled events of `{}`, so it is NULL there. Hint: {}",
+                       input.field, input.type, plan::missing_column_hint(input.field));
   const bool is_bound = input.field == "window_start" || input.field == "window_end";
   return fmt::format(
       "an aggregate reads `{}`, which is missing in the sampled events of `{}`. Hint: {}", input.field, input.type,

@@ -5,6 +5,7 @@
 #include "base/assert.h"
 #include "plan/division.h"
 #include "plan/time_marks.h"
+#include "runtime/arrival_order.h"
 #include "runtime/budget_pools.h"
 #include "runtime/graph_tables.h"
 #include "runtime/prefilter.h"
@@ -256,6 +257,7 @@ void Graph::run(const data::Epoch& epoch, EffectSink& sink, StageObserver* stage
   if (tasks_ && !tasks_->check()) return;
   VARPULIS_ASSERT(epoch.first_position == next_position_);
   if (epoch.positions == 0) return;
+  if (const auto ordered = with_arrival_order(*state_.plan, epoch)) return run(*ordered, sink, stage_observer);
   state_.timers.start({epoch.clock[0]});
   next_position_ += epoch.positions;
   ticks_ += epoch.ticks;

@@ -251,6 +251,7 @@ class ScenarioRun {
     if (const Section* input = file_.find("input")) {
       VARPULIS_TRY(codec::ReaderOptions options, reader_options(file_, *input, options_.catalog.formats()));
       live::use_declarations(options, *plan);
+      options.sql.is_partial = true;
       Section whole = *input;
       VARPULIS_TRY(whole.text, text_of(*input));
       if (!input->option("file").empty()) whole.line = 0;

@@ -144,6 +144,12 @@ KnownNumbers::Known KnownNumbers::known(const Entry& entry, std::int64_t now) {
   entry.losses.add_issues(known.input_issues, entry.date);
   if (!entry.numbers) return known;
   for (const hosting::Cause& conflict : entry.numbers->key_conflicts) known.input_issues.push_back({.cause = conflict});
+  for (const live::ColumnSample& column : entry.numbers->columns) {
+    if (!column.is_missing()) continue;
+    known.input_issues.push_back({.cause = {"column_missing", live::missing_column_message(column)},
+                                  .event_type = column.type,
+                                  .count = column.events});
+  }
   entry.order.add_issues(known.input_issues, *entry.numbers, entry.date);
   return known;
 }

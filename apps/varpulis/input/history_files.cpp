@@ -66,6 +66,7 @@ Result<std::unique_ptr<codec::EventReader>> open_history(const Invocation& invoc
     codec::ReaderOptions& input = inputs.emplace_back(reader_options(invocation, path));
     input.decode.time_use = "--backfill";
     use_declarations(input, plan);
+    input.sql.is_partial = true;
     input.bad_records = bad_records;
     if (input.decode.event_type.empty()) input.decode.event_type = only_source_type(plan);
   }

@@ -113,6 +113,7 @@ class CsvDecoder final : public SplittableDecoder {
     copy->type_column_ = type_column_;
     copy->asked_time_column_ = asked_time_column_;
     copy->sql_time_column_ = sql_time_column_;
+    copy->lacks_optional_time_ = lacks_optional_time_;
     copy->has_no_value_text_ = has_no_value_text_;
     copy->has_types_ = true;
     return copy;
@@ -375,10 +376,12 @@ class CsvDecoder final : public SplittableDecoder {
 
   void find_sql_time_column() {
     sql_time_column_.reset();
+    lacks_optional_time_ = false;
     const std::optional<std::string_view> name = plain_time_column(options_, options_.event_type);
     if (!name || type_column_) return;
     const auto column = data::find_name(columns_, *name, &CsvColumn::name);
     if (column != columns_.end()) sql_time_column_ = static_cast<std::size_t>(column - columns_.begin());
+    else lacks_optional_time_ = has_optional_time(options_, options_.event_type);
   }
 
   /// Looks at the first records without consuming them. False: there are too few.
@@ -546,7 +549,7 @@ class CsvDecoder final : public SplittableDecoder {
       own.field = columns_[column].name;
       own.text = records_.cell(column).text;
     }
-    if (!asked_times_.empty()) {
+    if (!asked_times_.empty() && !lacks_optional_time_) {
       const auto append_text = [this](std::string_view name, std::string& text) {
         const auto column = data::find_name(columns_, name, &CsvColumn::name);
         if (column != columns_.end()) text += records_.cell(static_cast<std::size_t>(column - columns_.begin())).text;
@@ -691,6 +694,7 @@ class CsvDecoder final : public SplittableDecoder {
   std::vector<std::size_t> time_columns_;
   std::optional<std::size_t> type_column_, asked_time_column_;
   std::optional<std::size_t> sql_time_column_;  // a shortcut for asked_times_
+  bool lacks_optional_time_ = false;            // another
   std::optional<CsvVerdict> restored_;
   bool has_types_ = false;
   bool has_no_value_text_ = false;

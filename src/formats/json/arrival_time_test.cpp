@@ -117,5 +117,17 @@ TEST(ArrivalTime, is_that_of_events_without_one_unless_it_is_too_far_ahead) {
   }
 }
 
+TEST(ArrivalTime, replaces_a_sql_time_column_only_in_the_journals_of_earlier_releases) {
+  DecodeOptions options{.event_type = "T"};
+  options.declared_times = {{.event = "T", .field = "ts", .spelling = {.is_sql_column = true}}};
+  const std::vector<Delivery> deliveries{
+      {.lines = "{\"ts\": 1}\n{\"n\": 2}\n{\"ts\": null}\nT { ts: \"soon\" }\n", .arrival = {7}}};
+  EXPECT_EQ(read_deliveries(deliveries, options, true).counts.bad_records, 3U);
+  options.accepts_untimed_rows = true;
+  const Arrived replayed = read_deliveries(deliveries, options, true);
+  ASSERT_EQ(replayed.events.size(), 4U);
+  EXPECT_TRUE(replayed.events.back().starts_with("T @7 "));
+}
+
 }  // namespace
 }  // namespace varpulis::codec

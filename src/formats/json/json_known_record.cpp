@@ -194,7 +194,7 @@ bool JsonRecordDecoder::find_uses(KnownJsonLayout& known, const LineValues& valu
     return !asked.empty() && data::name_matches(asked, member.name);
   };
   if (options_.is_sql_time && std::ranges::count_if(layout.members, is_asked) > 1) return false;
-  bool has_asked = asked.empty(), has_underscored = false;
+  bool has_asked = asked.empty() || has_optional_time(options_, event_type_), has_underscored = false;
   for (std::uint32_t i = 0; i < layout.members.size(); ++i) {
     JsonLayout::Member& member = layout.members[i];
     if (member.continues) {

@@ -208,6 +208,20 @@ TextDecoder::Event TextDecoder::read(Line& line, const std::shared_ptr<const voi
   return event;
 }
 
+inline bool TextDecoder::reject_untimed(Event event, Line line) {
+  const OwnTime& own = event == Event::json ? json_.time() : evt_.time();
+  if (!time_keeper_.rejects(own) || line_time_) [[likely]]
+    return false;
+  take_back(event);
+  bad(time_keeper_.rejection(own), line);
+  return true;
+}
+
+void TextDecoder::take_back(Event event) {
+  if (event == Event::json) json_.take_back();
+  else if (evt_.type() != nullptr) evt_.take_back();
+}
+
 TextDecoder::Event TextDecoder::read_time(Line& line, const std::shared_ptr<const void>* owner) {
   if (line.begin < line.end && *line.begin == 'd' && !take_stream_data(line)) return Event::none;
   std::optional<EventTime> time;
@@ -222,7 +236,7 @@ TextDecoder::Event TextDecoder::read_time(Line& line, const std::shared_ptr<cons
   // The time of an `.evt` event stands in front of it.
   const bool is_in_front = is_plain && *line.begin != '{';
   const Event event = is_in_front ? classify(line) : read(line, owner, nullptr);
-  if (event == Event::none) return event;
+  if (event == Event::none || (!is_in_front && reject_untimed(event, line))) return Event::none;
   time_ = is_in_front ? line_time_.value_or(EventTime{0}) : time_of(event);
   return event;
 }
@@ -316,6 +330,7 @@ std::size_t TextDecoder::decode(const Chunk& chunk, data::EpochBuilder& builder,
     if (builder.positions() >= positions_max || builder.full() || faults_.stop() || !next_line(chunk, used, line)) break;
     const Event event = read(line, chunk.owner, &builder);
     if (event == Event::none) continue;
+    if (reject_untimed(event, line)) continue;
     data::TypeBuilder& type = event == Event::json ? *json_.type() : *evt_.type();
     const EventTime time = time_of(event);
     if (faults_.is_halted()) [[unlikely]] {
@@ -323,14 +338,12 @@ std::size_t TextDecoder::decode(const Chunk& chunk, data::EpochBuilder& builder,
         type.abandon_row();
         break;
       }
-      if (event == Event::json) json_.take_back();
-      else evt_.take_back();
+      take_back(event);
       if (!put_back_and_judge(chunk, used)) break;
       continue;
     }
     if (time > faults_.times.not_after) [[unlikely]] {
-      if (event == Event::json) json_.take_back();
-      else evt_.take_back();
+      take_back(event);
       const auto limit = static_cast<std::uint64_t>(faults_.times.ahead_max);
       bad(fmt::format("timestamp {} is more than {} ahead; check the sender's clock", format_time(time),
                       faults_.times.ahead_max == ns_per_day ? "a day" : data::format_duration(limit)),

@@ -75,6 +75,9 @@ class TextDecoder final : public SplittableDecoder {
     if (line_time_) return time_keeper_.keep(*line_time_);
     return time_keeper_.time_of(event == Event::json ? json_.time() : evt_.time(), line_number_);
   }
+  /// Takes the event that read() has read back and reports it, if TimeKeeper::rejects() it.
+  [[nodiscard]] bool reject_untimed(Event event, Line line);
+  void take_back(Event event);
   /// Finds time_ of the line's event, looking at no more than that takes.
   Event read_time(Line& line, const std::shared_ptr<const void>* owner);
   /// Puts the current line back and judges the input by it and what follows. False: that takes more input.

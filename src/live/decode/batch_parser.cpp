@@ -38,6 +38,7 @@ RecordBatch BatchParser::parse_messages(const std::shared_ptr<MessageBatch>& who
                              .has_legacy_rules = view.has_legacy_rules,
                              .is_guarded = view.is_guarded,
                              .breaks_ties = view.breaks_ties,
+                             .accepts_untimed_rows = view.accepts_untimed_rows,
                              .activity = view.activity};
   TakenKeys::Verdict verdict;
   if (view.connector.empty()) {

@@ -70,6 +70,7 @@ class RecordBatch {
     std::uint64_t entry = 0;           // in the journal; 0: it is not there
     EventTime arrival;
     bool has_legacy_rules = false, is_guarded = true, breaks_ties = false;  // as in MessageBatchView
+    bool accepts_untimed_rows = false;                                      // likewise
     Activity activity = Activity::none;                                     // likewise
     std::shared_ptr<const OpenRecords> open_before = nullptr;               // before this entry; null: none
     std::optional<HistoryPart> history = std::nullopt;                      // none: live events

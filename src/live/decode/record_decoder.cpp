@@ -13,6 +13,12 @@ namespace {
 
 std::string_view without_line_feed(std::string_view text) { return text.substr(0, text.find('\n')); }
 
+/// A replay decodes an entry as the release that journaled it did.
+void use_rules_of(const RecordBatch::Header& header, codec::DecodeOptions& options) {
+  options.has_legacy_rules = header.has_legacy_rules;
+  options.accepts_untimed_rows = header.accepts_untimed_rows;
+}
+
 /// Applies the clock guard to the marks that a task gets. False: the record must not be decoded.
 bool screen_route_record(std::string_view record, ClockGuard& guard, data::EpochBuilder& builder) {
   if (const std::optional<EventTime> time = route_peer_time(record)) {
@@ -69,7 +75,7 @@ std::vector<std::int64_t> RecordDecoder::read_times(const RecordBatch& batch, st
     if (!type.scanner) type.scanner = std::make_unique<TimeScanner>(type.decoding, type.faults.times);
     if (std::ranges::count(begun, type.scanner.get()) == 0) {
       begun.push_back(type.scanner.get());
-      type.decoding.has_legacy_rules = batch.header.has_legacy_rules;
+      use_rules_of(batch.header, type.decoding);
       type.scanner->begin_batch(batch.header.arrival, clocks_.of(run.input).limit(batch.header.arrival), previous);
     }
     type.scanner->scan(run.text, batch.text()->parsed.get(), run.time, times);
@@ -174,7 +180,7 @@ std::size_t RecordDecoder::decode_guarded(const RecordBatch& batch, RecordRun ru
   data::EpochBuilder& builder = target.builder;
   ClockGuard& guard = clocks_.of(run.input);
   codec::InputTimes& times = run.type->faults.times;
-  run.type->decoding.has_legacy_rules = header.has_legacy_rules;
+  use_rules_of(header, run.type->decoding);
   times.arrival = run.time;
   times.not_after = guard.limit(header.arrival);
   times.ahead_max = guard.ahead_max();

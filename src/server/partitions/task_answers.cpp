@@ -225,6 +225,7 @@ void add_task_answer(hosting::Numbers& total, const hosting::Numbers& task) {
   for (const engine::StreamStatistics& stream : task.engine.streams) load.state_bytes += stream.state.bytes;
 
   add_task_input(total, task);
+  live::add_task_columns(total.columns, task.columns);
   add_by_name(total.sinks, task.sinks, &live::SinkStatistics::connector, &add_task_sink);
 
   for (const auto& [type, count] : task.measured.events) total.measured.events[type] += count;

@@ -1,15 +1,22 @@
 """How SQL finds its tables, columns and times in every kind of input.   usage: sql_input_test.py PROGRAM"""
+import gzip
+import importlib
 import json
+import os
 import random
+import subprocess
 
 import written_tables
 from machines import Machine
 from nats_server import Nats
-from program import Program, assert_names, main, read_until
+from program import Program, assert_names, main, read_until, terminate
 
 RISES = """SELECT * FROM ticks MATCH_RECOGNIZE (PARTITION BY sym ORDER BY ts MEASURES A.price AS low, B.PRICE AS high
   AFTER MATCH SKIP TO NEXT ROW PATTERN (A B) DEFINE B AS Price > PREV(pRICE))"""
 ORDER = "SELECT * FROM t MATCH_RECOGNIZE (ORDER BY id MEASURES A.n AS n PATTERN (A) DEFINE A AS TRUE)"
+ARRIVALS = """SELECT * FROM t MATCH_RECOGNIZE (ORDER BY proctime MEASURES A.n AS a, B.n AS b
+  AFTER MATCH SKIP TO NEXT ROW PATTERN (A B) DEFINE A AS TRUE)"""
+FORMATS = ("csv", "jsonl", "json", "parquet", "arrow", "avro", "xlsx", "csv.gz", "jsonl.gz")
 BROKER = 'connector Bus = nats(url: "nats://127.0.0.1:1")\n'
 WRAPPER = 'stream Ticks = Tick.from(Bus, stream: "IN", topic: "in.*") .watermark(out_of_order: 5s)\nimport "q.sql"\n'
 
@@ -41,6 +48,10 @@ def respelled(rows):
     return [{dice.choice([str.lower, str.upper, str.title])(name): value for name, value in row.items()} for row in rows]
 
 
+def neighbors(count):
+    return [{"a": n, "b": n + 1} for n in range(count - 1)]
+
+
 class Queries(Program):
     def write(self, rows, name):
         if name.endswith(".jsonl"):
@@ -49,7 +60,18 @@ class Queries(Program):
             return self.path(name, "".join(",".join(map(str, cells)) + "\n" for cells in [rows[0], *(row.values() for row in rows)]))
         if name.endswith(".evt"):
             return self.path(name, "".join(f"TICKS {json.dumps(row)}\n" for row in rows))
+        if name.endswith(".json"):
+            return self.path(name, json.dumps(rows, indent=1))
+        if name.endswith(".gz"):
+            with open(self.path(self.write(rows, name.removesuffix(".gz"))), "rb") as plain:
+                return self.path(name, gzip.compress(plain.read()))
         written_tables.require_readers()
+        if name.endswith(".xlsx"):
+            book = importlib.import_module("openpyxl").Workbook()
+            for cells in [rows[0], *(row.values() for row in rows)]:
+                book.active.append(list(cells))
+            book.save(self.path(name))
+            return name
         arrow = written_tables.pyarrow
         table = arrow.Table.from_pylist(rows)
         with open(self.path(name), "wb") as file:
@@ -70,6 +92,14 @@ class Queries(Program):
         self.messages = done.stderr
         self.assertNotIn("\x1a", done.stderr)
         return [{key: value for key, value in json.loads(line).items() if key not in ("event_type", "timestamp")} for line in done.stdout.splitlines()]
+
+    def piped(self, sql, rows, *options):
+        """The same for standard input, with the envelope."""
+        done = subprocess.run([self.program, "run", self.path("q.sql", sql), *options], input="".join(json.dumps(row) + "\n" for row in rows),
+                              capture_output=True, text=True, timeout=60, check=False)
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.messages = done.stderr
+        return [json.loads(line) for line in done.stdout.splitlines()]
 
 
 class Names(Queries):
@@ -115,6 +145,18 @@ class Names(Queries):
             self.assertEqual(self.query(f"SELECT {column} AS p FROM t", [{"Price": 1}]), [{"p": None}])
             assert_names(self.messages, "warning", column.strip('"'), "missing")
 
+    def test_a_pseudo_column_has_a_hint(self):
+        forms = {"CLASSIFIER": "CLASSIFIER()", "match_number": "MATCH_NUMBER()", "ROWNUM": "ROW_NUMBER() OVER", "RowId": "ROW_NUMBER() OVER",
+                 "ROWTIME": "$rowtime", "PROCTIME": "PROCTIME()"}
+        for column, form in forms.items():
+            sql = ORDER.replace("A.n", column)
+            self.assertEqual(self.query(sql, [{"id": 1}]), [{"n": None}])
+            assert_names(self.messages, column, form)
+            self.assertEqual(self.query(sql, [{"id": 1, column: 7}]), [{"n": 7}])
+            self.assertNotIn("warning", self.messages)
+        self.query(ORDER.replace("BY id", "BY rowtime"), [{"n": 1}], code=1)
+        assert_names(self.messages, "`rowtime`", "$rowtime")
+
     def test_the_timestamp_of_an_envelope(self):
         found = self.query("SELECT t.Timestamp AS a, t.timestamp AS b FROM t", [{"event_type": "t", "timestamp": "1970-01-01T00:00:01Z"}])
         self.assertEqual(found, [{"a": 10**9, "b": 10**9}])
@@ -154,6 +196,113 @@ class Names(Queries):
         found = self.query(f"{RISES}; {ORDER}", ticks(50)[::-1], self.write([{"ID": 2, "n": 2}, {"ID": 1, "n": 1}], "T.csv"), name="Ticks.csv")
         self.assertEqual(found[:2], [{"n": 1}, {"n": 2}])
         self.assertEqual(triples(found[2:]), rises(ticks(50)))
+
+
+class Files(Queries):
+    PAGES = "SELECT n FROM visits"
+
+    def test_a_file_without_the_type_belongs_to_the_table(self):
+        rows = [{"event_type": "view", "n": 1}, {"event_type": "click", "n": 2}]
+        for extension in FORMATS:
+            for name in ("VISITS", "anything"):
+                with self.subTest(name=name, extension=extension):
+                    self.assertEqual(self.query(self.PAGES, rows, name=f"{name}.{extension}"), [{"n": 1}, {"n": 2}])
+                    self.assertEqual("including those of type `view`" in self.messages, name == "anything")
+                    self.assertNotIn("warning", self.messages)
+
+    def test_every_type_member_becomes_a_column(self):
+        for rows in ([{"type": "view", "n": 1}], [{"EventID": 4624, "n": 1}], [{"n": 0}, {"type": "view", "n": 1}]):
+            self.assertEqual(self.query("SELECT * FROM visits", rows), rows)
+        self.path("escaped.jsonl", '{"\\u0074ype": "view", "n": 1}\n{"\\u0074ype": "visits", "n": 2}\n')
+        self.assertEqual(json.loads(self.run_program("run", self.path("q.sql", self.PAGES), "escaped.jsonl").stdout)["n"], 2)
+
+    def test_one_late_row_of_the_type_makes_types_select(self):
+        for extension in FORMATS:
+            count = 2000 if extension == "xlsx" else 60_000
+            rows = [*({"event_type": "view", "n": n} for n in range(count)), {"event_type": "Visits", "n": -1}]
+            with self.subTest(extension):
+                self.assertEqual(self.query(self.PAGES, rows, name=f"visits.{extension}"), [{"n": -1}])
+        untyped = [{"n": 0}] * 300_000
+        self.assertEqual(self.query(self.PAGES + " WHERE n > 0", [*untyped, {"type": "view", "n": 1}]), [{"n": 1}])
+        self.assertEqual(self.query(self.PAGES + " WHERE n > 0", [*untyped, {"type": "view", "n": 1}, {"type": "visits", "n": 2}]), [{"n": 2}])
+
+    def test_a_directory_is_one_file(self):
+        os.mkdir(self.path("all"))
+        self.write([{"event_type": "view", "n": 1}], "all/a.csv")
+        self.write([{"type": "click", "n": 2}], "all/b.jsonl")
+
+        def found():
+            return [json.loads(line)["n"] for line in self.run_program("run", self.path("q.sql", self.PAGES), "all").stdout.splitlines()]
+
+        self.assertEqual(found(), [1, 2])
+        self.write([{"event_type": "visits", "n": 3}], "all/c.csv")
+        self.assertEqual(found(), [3])
+
+    def test_other_files_keep_their_types(self):
+        other = self.write([{"event_type": "alarm", "n": 2}], "alarms.jsonl")
+        self.assertEqual(self.query(self.PAGES, [{"event_type": "view", "n": 1}], other, name="visits.csv"), [{"n": 1}])
+
+    def test_types_select_the_rows_of_standard_input(self):
+        rows = [{"type": "view", "n": 1}]
+        self.assertEqual(self.piped(self.PAGES, rows), [])
+        assert_names(self.messages, "--type-field none")
+        self.assertEqual([row["n"] for row in self.piped(self.PAGES, rows, "--type-field", "none")], [1])
+
+    def test_each_file_goes_to_its_table_and_one_without_time_comes_first(self):
+        sql = f"{ORDER}; SELECT name FROM service"
+        readings = [{"ID": 1, "n": 1, "event_type": "service"}, {"ID": 0, "n": 0, "event_type": "check"}]
+        for time in ("installed_at", "timestamp"):
+            services = [{"name": name, time: f"20{year}-01-01T00:00:00Z"} for name, year in (("b", 22), ("a", 21), ("c", 23))]
+            for extension in FORMATS:
+                with self.subTest(time=time, extension=extension):
+                    found = self.query(sql, readings, self.write(services, f"Service.{extension}"), name=f"T.{extension}")
+                    self.assertEqual(found, [{"name": "b"}, {"name": "a"}, {"name": "c"}, {"n": 0}, {"n": 1}])
+                    self.assertNotRegex(self.messages, "warning|note")
+
+    def test_the_files_of_a_directory_go_to_their_tables(self):
+        os.makedirs(self.path("all/service"))
+        self.write([{"id": 1, "n": 1}], "all/t.jsonl")
+        self.write([{"name": "a"}], "all/service/2020.csv")
+        found = self.run_program("run", self.path("q.sql", f"{ORDER}; SELECT name FROM service"), "all").stdout
+        self.assertEqual([list(json.loads(line).values())[-1] for line in found.splitlines()], ["a", 1])
+
+    def test_the_time_field_is_for_the_table_without_a_time_column(self):
+        service = self.write([{"name": "a", "since": 5}], "service.jsonl")
+        found = self.query(f"{ORDER}; SELECT name FROM service", [{"id": 9, "n": 9}, {"id": 1, "n": 1}], service, "--time-field", "since", name="t.csv")
+        self.assertEqual(found, [{"n": 1}, {"name": "a"}, {"n": 9}])
+
+
+class ArrivalOrder(Queries):
+    SECONDS = (30, 10, 50, 40, 20)
+
+    def rows(self, column):
+        return [{"n": n, column: tick(second, 0)["Ts"]} for n, second in enumerate(self.SECONDS)]
+
+    def test_files_keep_their_order(self):
+        for extension in FORMATS:
+            for column in ("ts", "timestamp"):
+                with self.subTest(extension=extension, column=column):
+                    self.assertEqual(self.query(ARRIVALS, self.rows(column), name=f"t.{extension}"), neighbors(5))
+                    self.assertNotRegex(self.messages, "warning|note")
+
+    def test_a_real_column_sorts(self):
+        for extension in FORMATS:
+            with self.subTest(extension):
+                self.assertEqual([row["a"] for row in self.query(ARRIVALS, self.rows("ProcTime"), name=f"t.{extension}")], [1, 4, 0, 3])
+        self.assertEqual([row["a"] for row in self.piped(ARRIVALS, self.rows("proctime"), "--order", "time")], [1, 4, 0, 3])
+
+    def test_times_never_go_back(self):
+        for options in ((), ("--order", "time")):
+            found = self.piped(ARRIVALS, self.rows("timestamp"), *options)
+            self.assertEqual([(row["b"], row["timestamp"][-3:]) for row in found], [(1, "30Z"), (2, "50Z"), (3, "50Z"), (4, "50Z")])
+
+    def test_beside_a_file_that_is_sorted(self):
+        for count in (5, 60_000):
+            rows = [{"n": n, "timestamp": 10**12 + (n ^ 1) * 1000} for n in range(count)]
+            other = self.write(ticks(count)[::-1], "ticks.csv")
+            found = self.query(f"{ARRIVALS}; {RISES}", rows, other, "--workers", "2", name="t.jsonl")
+            self.assertEqual([row for row in found if "a" in row], neighbors(count))
+            self.assertEqual(triples(row for row in found if "sym" in row), rises(ticks(count)))
 
 
 class Times(Queries):
@@ -240,6 +389,19 @@ class Streams(Queries):
         self.path("q.sql", RISES)
         live = self.start("run", self.path("main.vpl", BROKER.replace(':1"', f':{nats.port}"') + WRAPPER))
         self.assertCountEqual(triples(map(json.loads, read_until(live.process.stdout, '"high": 3}').splitlines())), self.EXPECTED)
+
+    def test_a_message_without_its_time_is_rejected(self):
+        untimed = [tick(0, 9) | {"Ts": value} for value in ("", "soon")]
+        rows = [*untimed, tick(10, 1), *untimed, tick(11, 2), tick(60, 0)]
+        self.path("q.sql", RISES)
+        for name, settings in (("in.jsonl", ""), ("in.csv", ', format: "csv", columns: "Ts,SYM,Price"')):
+            vpl = f'connector In = file(path: "{self.write(rows, name)}"{settings})\nstream Ticks = Tick.from(In)\nimport "q.sql"\n'
+            live = self.start("run", self.path("main.vpl", vpl))
+            self.assertEqual(triples(map(json.loads, read_until(live.process.stdout, '"high": 2}').splitlines())), [("a", 1, 2)])
+            terminate(live.process)
+            messages = live.process.communicate()[1]
+            assert_names(messages, "not a valid event", "time column `ts`")
+            assert_names(messages, "bad records", ": 4")
 
     def test_server_with_tasks(self):
         server, rows = Machine(self, "server"), ticks(300)

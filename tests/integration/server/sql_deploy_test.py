@@ -1,10 +1,21 @@
 """SQL on a server, by itself and imported by VPL.   usage: sql_deploy_test.py PROGRAM"""
+import importlib.util
+import unittest
 from typing import Any
 
 from api import Api
 from program import Program, assert_names, main
+from socket_api_test import Talk
 from sql_dips import CSV, DIP, DIPS, IMPORTER, TICKS
 from waiting import wait_until
+
+FAULTS = """SELECT * FROM faults MATCH_RECOGNIZE (PARTITION BY pump ORDER BY ts MEASURES FIRST(F.n) AS a, LAST(F.n) AS b
+  AFTER MATCH SKIP TO NEXT ROW PATTERN (F{2}) WITHIN INTERVAL '1' MINUTE DEFINE F AS n >= 0)"""
+MODES: dict[str, dict[str, Any]] = {"one": {}, "ordered": {"partitions": 3}, "independent": {"partitions": 3, "partition_mode": "independent"}}
+
+
+def fault(n: int, envelope: dict[str, Any] | None = None, **fields: Any) -> dict[str, Any]:
+    return {"event_type": "faults", "fields": {"pump": "p1", "n": n} | fields} | (envelope or {})
 
 
 class Deploy(Program):
@@ -90,6 +101,95 @@ class Deploy(Program):
         response = self.api.call("POST", "/api/v1/sandbox/whynot", body | {"rule": "Dips"})
         self.assertEqual(response.status, 400)
         self.assertIn("does not support SQL", str(response.json))
+
+
+class Input(Program):
+    def setUp(self) -> None:
+        super().setUp()
+        self.api = Api(self, "--state-dir", "state", "--log-level", "warn")
+
+    def deploy(self, source: str, mode: str = "one") -> None:
+        answer = self.api.call("POST", "/api/v1/pipelines", {"name": mode, "source": source} | MODES[mode])
+        self.assertEqual(answer.status, 201, answer)
+
+    def send(self, events: list[dict[str, Any]], mode: str = "one") -> tuple[int, list[tuple[int, int]]]:
+        """The number of rejected events, and the matches."""
+        answer = self.api.call("POST", f"/api/v1/pipelines/{mode}/events-batch", {"events": events}).json
+        return answer["rejected"], [(row["a"], row["b"]) for row in answer["output_events"]]
+
+    def issues(self, code: str) -> list[str]:
+        return sorted(each["message"] for each in self.api.call("GET", "/api/v1/overview").json["issues"] if each["cause"]["code"] == code)
+
+    def test_events_without_their_time_are_dead_letters(self) -> None:
+        untimed = [fault(9), fault(9, ts=None), fault(9, ts=""), fault(9, ts="soon"), fault(9, {"timestamp": "2025-05-04T08:00:00Z"})]
+        timed = [fault(n, ts=f"2025-05-04 08:00:{n:02}") for n in range(20)]
+        for mode in MODES:
+            with self.subTest(mode):
+                self.deploy(FAULTS, mode)
+                self.assertEqual(self.send(untimed, mode), (5, []))
+                self.assertEqual(self.send([*timed[:19], *untimed, timed[19]], mode), (5, [(n, n + 1) for n in range(19)]))
+                self.assertEqual(self.api.call("POST", f"/api/v1/pipelines/{mode}/events", fault(9)).status, 400)
+                path = f"/api/v1/pipelines/{mode}/dlq"
+                wait_until(lambda path=path: self.api.call("GET", path).json["total"] == 11, "the dead letters")
+                for letter in self.api.call("GET", path).json["entries"]:
+                    self.assertIn("time column `ts`", letter["error"])
+        wait_until(lambda: len(self.issues("bad_records")) == len(MODES), "the issues")
+        self.assertIn("time column `ts` is missing or null", self.api.stop())
+
+    @unittest.skipUnless(importlib.util.find_spec("websocket"), "websocket-client is not installed")
+    def test_a_socket_reports_the_rejection(self) -> None:
+        self.deploy(FAULTS)
+        talk = Talk(self, self.api)
+        for fields, is_accepted in (({"n": 1}, False), ({"n": 1, "ts": 5}, True)):
+            talk.say("inject_event", event_type="faults", data=fields)
+            self.assertEqual(talk.hear("event_injected")["success"], is_accepted)
+
+    def test_recovery_rejects_the_same_events(self) -> None:
+        self.deploy(FAULTS)
+        self.assertEqual(self.send([fault(0, ts="2025-05-04 08:00:00"), fault(9)]), (1, []))
+        self.api.kill()
+        self.api.start()
+        self.assertEqual(self.send([fault(1, ts="2025-05-04 08:00:01")]), (0, [(0, 1)]))
+
+    def test_timestamp_is_the_time_of_the_event(self) -> None:
+        self.deploy(FAULTS.replace("BY ts", "BY timestamp"))
+        times = ("08:00:00", "10:00:00", "10:00:01")
+        self.assertEqual(self.send([fault(n, {"timestamp": f"2025-05-04T{time}Z"}) for n, time in enumerate(times)]), (0, [(1, 2)]))
+        self.assertEqual(self.send([fault(3), fault(4), fault(9, {"timestamp": "soon"})]), (1, [(3, 4)]))
+        self.assertIn("using the arrival time", self.api.stop())
+
+    def test_proctime_is_the_arrival_order(self) -> None:
+        envelopes = [{"timestamp": "2025-05-04T08:00:30Z"}, {"timestamp": "2025-05-04T08:00:10Z"}, {}, {"timestamp": "2099-01-01T00:00:00Z"},
+                     {"timestamp": "2001-01-01T00:00:00Z"}]
+        source = FAULTS.replace("BY ts", "BY proctime").replace("WITHIN INTERVAL '1' MINUTE", "")
+        for mode in MODES:
+            self.deploy(source, mode)
+            self.assertEqual(self.send([fault(n, each) for n, each in enumerate(envelopes)], mode), (0, [(n, n + 1) for n in range(4)]), mode)
+        self.api.kill()
+        self.api.start()
+        for mode in MODES:
+            self.assertEqual(self.send([fault(5, envelopes[0])], mode), (0, [(4, 5)]), mode)
+
+    def test_a_column_that_no_event_has_is_an_issue_until_one_has_it(self) -> None:
+        clauses = """SELECT pump, in_select FROM faults WHERE in_where IS NULL;
+            SELECT in_group, SUM(in_sum) AS s FROM TABLE(TUMBLE(TABLE faults, DESCRIPTOR(ts), INTERVAL '1' MINUTE))
+              GROUP BY in_group, window_start, window_end HAVING MAX(in_having) > 0;
+            SELECT * FROM faults MATCH_RECOGNIZE (PARTITION BY in_key ORDER BY ts, in_order MEASURES A.in_measure AS m, CLASSIFIER AS c
+              PATTERN (A) DEFINE A AS PREV(in_define) > n)"""
+        missing = ["CLASSIFIER", *sorted(f"in_{clause}" for clause in ("select", "where", "group", "sum", "having", "key", "order", "measure", "define"))]
+        self.deploy(clauses)
+        self.deploy(FAULTS.replace("BY ts", "BY proctime").replace("n >= 0", "level > 0"), "independent")
+        self.api.inject("one", "faults", pump="p1", n=1, ts="2025-05-04 08:00:00")
+        self.send([fault(n, pump=f"p{n}") for n in range(30)], "independent")
+        wait_until(lambda: any("all 30 events" in each for each in self.issues("column_missing")), "the issues")
+        self.assertCountEqual([each.split("`")[1] for each in self.issues("column_missing")], [*missing, "level"])
+        assert_names(self.run_program("status", "--server", self.api.url).stdout, "warning", "`CLASSIFIER`", "CLASSIFIER()")
+        self.api.inject("one", "faults", ts="2025-05-04 08:00:01", **dict.fromkeys(missing, 1))
+        self.send([fault(0, level=None)], "independent")
+        wait_until(lambda: not self.issues("column_missing"), "the end of the issues")
+        log = self.api.stop()
+        for column in (*missing, "level"):
+            assert_names(log, f"`{column}`", "missing")
 
 
 if __name__ == "__main__":

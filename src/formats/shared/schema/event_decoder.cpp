@@ -17,6 +17,15 @@ bool is_declared_number(const codec::DecodeOptions& options, std::string_view ty
          });
 }
 
+/// Null: the type has none, or the record lacks an optional one.
+const codec::DeclaredTime* declared_time_in(const RecordType& record, const codec::DecodeOptions& options,
+                                            std::string_view type) {
+  const codec::DeclaredTime* const declared = codec::declared_time_of(options, type);
+  if (declared == nullptr || declared->need != codec::TimeNeed::optional) return declared;
+  const std::span<const std::string> names = record.names();
+  return data::find_name(names, declared->field) == names.end() ? nullptr : declared;
+}
+
 bool holds_text(const Cell& cell) {
   return cell.kind == Cell::Kind::text || (cell.kind == Cell::Kind::value && cell.value.kind() == data::Kind::text);
 }
@@ -56,7 +65,7 @@ EventDecoder::EventDecoder(const RecordType& record, const codec::DecodeOptions&
       faults_(faults),
       event_type_(named_type.empty() ? options.event_type : named_type),
       is_envelope_(!named_type.empty()),
-      declared_time_(codec::declared_time_of(options, event_type_)),
+      declared_time_(declared_time_in(record, options, event_type_)),
       spelling_(declared_time_ != nullptr ? declared_time_->spelling : options.time_spelling()),
       time_reader_(spelling_, faults.times),
       time_keeper_(options, faults),
@@ -75,6 +84,10 @@ EventDecoder::EventDecoder(const RecordType& record, const codec::DecodeOptions&
     const auto outer = std::ranges::find(names, asked.substr(0, dot));
     if (outer != names.end()) time_field_ = static_cast<std::size_t>(outer - names.begin());
     time_members_ = asked.substr(dot);
+  }
+  if (declared_time_ != nullptr && declared_time_->need == codec::TimeNeed::none) {
+    time_field_.reset();
+    is_time_asked_ = false;
   }
   if (!options.fast_paths || names.size() > options.limits.fields_max) json_bytes_max_ = 0;
   if (time_field_) time_cells_[*time_field_].is_wanted = true;

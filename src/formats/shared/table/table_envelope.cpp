@@ -34,6 +34,7 @@ TableEnvelope::TableEnvelope(const TableInput& input, const DecodeOptions& optio
     if (is_text) type_column_ = columns_.emplace_back(column);
   }
   for (const DeclaredTime& declared : options.declared_times) {
+    if (declared.need == TimeNeed::optional && find_parts(declared.field).empty()) continue;
     if (type_column_ || &declared == declared_time_of(options, options.event_type)) add_rule(declared);
   }
   if (type_column_ || rules_.empty())
@@ -56,6 +57,7 @@ void TableEnvelope::add_rule(const DeclaredTime& declared) {
   if (!declared.field.empty()) places.push_back({declared.field, find_parts(declared.field), true});
   for (const std::string_view name : own_time_fields) {
     if (input_.schema.find(name) == data::Schema::npos || (is_declared && !declared.field.empty())) continue;
+    if (declared.need == TimeNeed::none) break;
     places.push_back({std::string(name), find_parts(std::string(name)), is_declared});
   }
   rules_.push_back({.event = event_pattern(declared),

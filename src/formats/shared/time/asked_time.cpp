@@ -1,22 +1,24 @@
 #include "formats/shared/time/asked_time.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "data/any_case.h"
 #include "formats/shared/time/time_column.h"
 
 namespace varpulis::codec {
 
-AskedTimes::AskedTimes(const DecodeOptions& options, Faults& faults) {
+AskedTimes::AskedTimes(const DecodeOptions& options, Faults& faults) : times_(faults.times) {
   for (const DeclaredTime& declared : options.declared_times) {
     std::vector<TimePlace> places;
     if (!declared.field.empty()) places.emplace_back(declared.field);
     for (const std::string_view field : own_time_fields) {
-      if (declared.field.empty()) places.emplace_back(std::string(field));
+      if (declared.field.empty() && declared.need != TimeNeed::none) places.emplace_back(std::string(field));
     }
     rules_.push_back({.event = event_pattern(declared),
                       .places = std::move(places),
-                      .reader = TimeReader(declared.spelling, faults.times)});
+                      .reader = TimeReader(declared.spelling, faults.times),
+                      .need = declared.need});
   }
   if (TimePlace place(options.time_field); place.is_composed())
     rules_.push_back({.event = {}, .places = {std::move(place)}, .reader = TimeReader(options.time_spelling(), faults.times)});
@@ -41,7 +43,7 @@ bool AskedTimes::needs(std::string_view event, std::string_view field) {
 void AskedTimes::find(std::string_view event, const std::function<bool(std::string_view, std::string&)>& append_text, OwnTime& own) {
   Rule* const rule = rule_of(event);
   if (rule == nullptr) return;
-  own = {};
+  const OwnTime ordinary = std::exchange(own, {});
   for (const TimePlace& place : rule->places) {
     text_.clear();
     bool is_there = append_text(place.text(), text_);
@@ -59,6 +61,9 @@ void AskedTimes::find(std::string_view event, const std::function<bool(std::stri
     own.is_asked = own.time.has_value();
     if (is_there) return;
   }
+  if (rule->need != TimeNeed::optional) return;
+  // A row in arrival order is never rejected for its time.
+  own = ordinary.time > times_.not_after ? OwnTime() : ordinary;
 }
 
 }  // namespace varpulis::codec

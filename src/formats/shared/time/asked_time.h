@@ -28,9 +28,11 @@ class AskedTimes {
     std::string event;  // empty: all others
     std::vector<TimePlace> places;
     TimeReader reader;
+    TimeNeed need = TimeNeed::required;
   };
   [[nodiscard]] Rule* rule_of(std::string_view event);
 
+  const InputTimes& times_;
   std::vector<Rule> rules_;
   std::string text_;  // of the last time
 };

@@ -28,6 +28,8 @@ std::string time_fault(const OwnTime& own, const DecodeOptions& options) {
 
 std::string time_remedy(const OwnTime& own, bool is_column, bool knows_times) {
   const std::string_view where = is_column ? "in the query" : "with --time-field NAME";
+  if (is_column && own.text.data() == nullptr && data::equal_in_any_case(data::unmarked(own.field), "rowtime"))
+    return "Hint: name the time column of the input, or write `$rowtime` for the event time";
   if (own.text.data() == nullptr)
     return fmt::format("Hint: check the spelling of the field and that every event has it, or select another field {}",
                        where);
@@ -47,6 +49,26 @@ bool TimeKeeper::needs_sample(const OwnTime& own) const {
   // Judging settles the order of such a date in any case, so nothing is judged twice for the same.
   if (times.order == DateOrder::unknown && has_open_order(own.text)) return true;
   return !times.is_judged && (!knows_times() || is_day(own.text));
+}
+
+bool TimeKeeper::needs_time_column(const OwnTime& own) const {
+  if (options_.accepts_untimed_rows || !is_time_column(own, options_)) return false;
+  // `timestamp` is the event time itself, for which a broker or the server has a default.
+  if (own.text.data() == nullptr) return !data::name_matches(own.field, "timestamp");
+  return own.text.empty() || !needs_sample(own);
+}
+
+std::string TimeKeeper::rejection(const OwnTime& own) const {
+  const std::string_view column = data::unmarked(own.field);
+  if (own.text.empty())
+    return fmt::format(
+        "the time column `{}` is missing or null. Hint: send it with every event, or select another column in the "
+        "query; `proctime` stands for the arrival order",
+        column);
+  return fmt::format(
+      "cannot parse timestamp `{}` in the time column `{}`. Hint: send the format that the query declares; by default, "
+      "2026-03-02T09:00:00Z, 2026-03-02 09:00:00 or a Unix timestamp",
+      excerpt(own.text), column);
 }
 
 void TimeKeeper::keep_local(EventTime time) {

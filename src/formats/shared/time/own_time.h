@@ -43,12 +43,19 @@ class TimeKeeper {
   }
   /// Whether a text stands in the place of the time that is none, while other records of the input have times.
   [[nodiscard]] bool refuses(const OwnTime& own) const { return !own.time && !own.text.empty() && knows_times() && !needs_sample(own); }
+  /// Whether a record of live input is bad because its SQL time column has no time.
+  [[nodiscard]] bool rejects(const OwnTime& own) const {
+    return !own.time && own.is_declared && faults_.times.arrival && needs_time_column(own);
+  }
+  /// The cause of that, with a hint.
+  [[nodiscard]] std::string rejection(const OwnTime& own) const;
   /// Of a line of a log that may have none by right, such as the rest of a stack trace: the time of the line before then.
   [[nodiscard]] EventTime time_of_line(const OwnTime& own, std::uint64_t line);
 
  private:
   [[nodiscard]] bool knows_times() const { return faults_.times.has_times || faults_.times.last != EventTime::min(); }
   [[nodiscard]] bool needs_sample(const OwnTime& own) const;
+  [[nodiscard]] bool needs_time_column(const OwnTime& own) const;
   void keep_local(EventTime time);
   EventTime time_of_doubtful(const OwnTime& own, std::uint64_t line);
 

@@ -21,6 +21,11 @@ std::optional<std::string_view> plain_time_column(const DecodeOptions& options, 
   return declared->field;
 }
 
+bool has_optional_time(const DecodeOptions& options, std::string_view type) {
+  const DeclaredTime* const declared = declared_time_of(options, type);
+  return declared != nullptr && declared->need == TimeNeed::optional;
+}
+
 void check_time_unit(const OwnTime& own, Faults& faults) {
   constexpr std::size_t day_digits = 8, ordered_digits_max = 9;  // shorter numbers precede all others in any unit
   InputTimes& times = faults.times;
