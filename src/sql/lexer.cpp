@@ -1,5 +1,7 @@
 #include "sql/lexer.h"
 
+#include <utility>
+
 #include "base/code_point.h"
 #include "sql/codes.h"
 #include "sql/expression_syntax.h"
@@ -39,11 +41,26 @@ Lexer::Lexer(std::string_view text, std::uint32_t file, Diagnostics& diagnostics
     : text_(text), file_(file), diagnostics_(diagnostics), position_(text.starts_with("\xEF\xBB\xBF") ? 3 : 0) {}
 
 Token Lexer::next() {
+  Token result = scan();
+  follow_pattern(result);
+  return result;
+}
+
+void Lexer::follow_pattern(const Token& token) {
+  const bool opens = std::exchange(is_after_pattern_, token.kind == Token::Kind::word && token.text == "PATTERN");
+  if (token.kind != Token::Kind::symbol) return;
+  if (token.text == "(" && (opens || pattern_depth_ > 0)) ++pattern_depth_;
+  if (token.text == ")" && pattern_depth_ > 0) --pattern_depth_;
+  if (token.text == ";") pattern_depth_ = 0;
+}
+
+Token Lexer::scan() {
   skip_blanks();
   begin_ = position_;
   if (position_ == text_.size()) return token(Token::Kind::end, {});
   if (peek() == '\'' || peek() == '"' || peek() == '`') return quoted();
   if (is_decimal_digit(peek(peek() == '.' ? 1 : 0))) return number();
+  if (peek() == '$' && pattern_depth_ == 0) return prefixed_name();
   while (const std::size_t bytes = name_character_bytes()) position_ += bytes;
   if (position_ == begin_) return symbol();
   return token(Token::Kind::word, ascii_upper(text_.substr(begin_, position_ - begin_)));
@@ -93,6 +110,15 @@ Token Lexer::number() {
   if (position_ == end) return token(Token::Kind::number, std::string(written));
   return fail(written.size(), fmt::format("malformed number `{}`", written),
               "write a duration as INTERVAL '5' MINUTE, and a name that starts with a digit in double quotes");
+}
+
+Token Lexer::prefixed_name() {
+  ++position_;
+  while (const std::size_t bytes = name_character_bytes()) position_ += bytes;
+  if (ascii_upper(text_.substr(begin_, position_ - begin_)) == "$ROWTIME")
+    return token(Token::Kind::quoted_name, "$rowtime");
+  position_ = begin_;
+  return symbol();
 }
 
 Token Lexer::quoted() {

@@ -27,7 +27,10 @@ class Lexer {
   [[nodiscard]] char peek(std::size_t ahead = 0) const;
   [[nodiscard]] std::size_t name_character_bytes() const;
   void skip_blanks();
+  void follow_pattern(const Token& token);
+  Token scan();
   Token number();
+  Token prefixed_name();
   Token quoted();
   Token symbol();
   Token stray_character();
@@ -39,6 +42,8 @@ class Lexer {
   Diagnostics& diagnostics_;
   std::size_t begin_ = 0, position_ = 0;
   std::vector<SourceSpan> comments_;
+  std::size_t pattern_depth_ = 0;  // of the parentheses of PATTERN, where `$` is the anchor even before a name
+  bool is_after_pattern_ = false;
   bool has_failed_ = false;
 };
 
