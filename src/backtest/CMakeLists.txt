@@ -1,1 +1,1 @@
-varpulis_library(backtest DEPS engine input report)
+varpulis_library(backtest DEPS engine input report sql)

@@ -52,7 +52,9 @@ std::vector<const vpl::Call*> calls_of(const vpl::StreamDeclaration& stream) {
 
 Dependence::Dependence(const vpl::Program& program, const Grid& grid, const catalog::Catalog& catalog)
     : catalog_(catalog), reads_positions_(has_positional_call(vpl::tree_node(program))) {
-  for (std::size_t p = 0; p < grid.parameters().size(); ++p) names_[grid.parameters()[p].name] = Mask{1} << p;
+  for (std::size_t p = 0; p < grid.parameters().size(); ++p) {
+    if (!grid.parameters()[p].sql) names_[grid.parameters()[p].name] = Mask{1} << p;
+  }
   std::vector<std::pair<std::string, vpl::TreeNode>> definitions;
   for (const vpl::Statement& statement : program.statements) {
     if (const auto* stream = std::get_if<vpl::StreamDeclaration>(&statement.node)) {

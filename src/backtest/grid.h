@@ -1,9 +1,11 @@
 #pragma once
 // The constants that are varied, and the numbering of their combinations.
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "base/source_span.h"
 #include "data/value.h"
 
 namespace varpulis::backtest {
@@ -11,11 +13,18 @@ namespace varpulis::backtest {
 inline constexpr std::size_t parameters_max = 16;
 inline constexpr std::size_t combinations_max = 20'000;
 
+/// Where the text of a SQL file declares and uses a constant.
+struct SqlPlaces {
+  SourceSpan value;
+  std::vector<SourceSpan> references;
+};
+
 /// A constant of the program with the values that it is to take.
 struct Parameter {
   std::string name;
   data::Value written;              // what the program says
   std::vector<data::Value> values;  // no two are equal
+  std::optional<SqlPlaces> sql = std::nullopt;
 };
 
 /// A set of parameters: bit i stands for the i-th.

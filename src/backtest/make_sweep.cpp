@@ -96,11 +96,17 @@ Result<MadeSweep> make_sweep(const Setting& setting) {
   // The bound of one stream counts for all that read the same type.
   const Mask watermarks = setting.dependence.of_calls("watermark") | setting.dependence.of_calls("allowed_lateness");
   MadeSweep made;
+  std::vector<bool> is_needed(first->stages.size());
   for (const plan::Stage& stage : first->stages) {
     if (!is_read[stage.rank] && setting.alerts[stage.rank] == Alerts::none) continue;
+    is_needed[stage.rank] = true;
     for (const Mask mask : setting.dependence.of_operators(stage)) made.used |= mask;
     if (stage.settings.event_time) made.used |= watermarks;
     if (made.obstacle.empty()) made.obstacle = obstacle_of(*first, stage, watermarks);
+  }
+  if (const Mask of_sql = used_sql_constants(setting.grid, setting.variants.tree(), *first, is_needed); of_sql != 0) {
+    made.used |= of_sql;
+    made.obstacle = "the program uses SQL";
   }
   if (made.obstacle.empty()) {
     auto shared = std::make_unique<SharedStreams>(first);

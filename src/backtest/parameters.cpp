@@ -5,6 +5,7 @@
 #include "base/digits.h"
 #include "base/edit_distance.h"
 #include "base/similar_name.h"
+#include "data/any_case.h"
 #include "data/duration_text.h"
 #include "data/key_table.h"
 #include "data/text.h"
@@ -139,25 +140,65 @@ Result<std::vector<Value>> values_of(std::string_view list, Kind kind) {
   return values;
 }
 
-Error unknown_constant(const std::string& name, const catalog::Globals& constants) {
+Error unknown_constant(const std::string& name, const Constants& constants) {
   std::vector<std::string> names;
-  names.reserve(constants.entries.size());
-  for (const catalog::Globals::Entry& entry : constants.entries) names.push_back(entry.name);
+  names.reserve(constants.all.size());
+  for (const Constant& each : constants.all) names.push_back(each.name);
   std::optional<std::string> meant = field_meant(name, names);
   if (!meant) meant = nearest_name(name, names);
   const std::string others = names.empty() ? "" : fmt::format(" (available: {})", fmt::join(names, ", "));
-  return wrong(fmt::format(
-      "the program has no constant `{}`{}. Hint: {}", name, others,
-      meant ? did_you_mean(*meant) : fmt::format("declare it, as in `let {} = 90`, and use it in the rule", name)));
+  const std::string advice = constants.is_sql
+                                 ? fmt::format("declare it, as in `SET {0} = 90;`, and write `${0}` in the query", name)
+                                 : fmt::format("declare it, as in `let {} = 90`, and use it in the rule", name);
+  return wrong(
+      fmt::format("the program has no constant `{}`{}. Hint: {}", name, others, meant ? did_you_mean(*meant) : advice));
 }
 
-Result<void> add_parameter(std::string_view text, const catalog::Globals& constants, std::vector<Parameter>& to) {
+/// The exact spelling wins over the SQL names that differ in case.
+Result<const Constant*> find_constant(const std::string& name, const Constants& constants) {
+  std::vector<const Constant*> found;
+  for (const bool is_exact : {true, false}) {
+    for (const Constant& each : constants.all) {
+      if (is_exact ? each.name == name : each.sql && data::equal_in_any_case(each.name, name)) found.push_back(&each);
+    }
+    if (found.size() == 1) return found.front();
+    if (!found.empty())
+      return wrong(fmt::format("cannot vary `{}` because several files declare it. Hint: rename all but one", name));
+  }
+  return unknown_constant(name, constants);
+}
+
+/// `'a','it''s'` as `"a","it's"`, so that the strings of a SQL constant can be written as in SQL.
+std::string with_double_quotes(std::string_view list) {
+  std::string result;
+  while (!list.empty()) {
+    std::size_t end = list.find_first_not_of(' ');
+    if (end != std::string_view::npos && list[end] == '\'') {
+      std::string value;
+      for (++end; end < list.size() && (list[end] != '\'' || list.substr(++end).starts_with('\'')); ++end)
+        value += list[end];
+      result += vpl::quoted(value);
+      list.remove_prefix(end);
+    }
+    const std::string_view rest = list.substr(0, first_item(list).size() + 1);
+    result += rest;
+    list.remove_prefix(rest.size());
+  }
+  return result;
+}
+
+Result<void> add_parameter(std::string_view text, const Constants& constants, std::vector<Parameter>& to) {
   const std::size_t sign = text.find('=');
   if (sign == std::string_view::npos) return wrong("expected NAME=VALUES, such as limit=70..110:5 or hold=1m,5m,10m");
-  const std::string name(trimmed(text.substr(0, sign)));
-  const catalog::Globals::Entry* const entry = constants.find(name);
-  if (entry == nullptr) return unknown_constant(name, constants);
+  VARPULIS_TRY(const Constant* const entry, find_constant(std::string(trimmed(text.substr(0, sign))), constants));
+  const std::string& name = entry->name;
   const Kind kind = entry->value.kind();
+  if (entry->sql && entry->value.is_missing()) {
+    return wrong(fmt::format(
+        "cannot vary `{0}`: its value is a negative interval, an interval of months or out of range. Hint: declare a "
+        "number, and write `INTERVAL ${0} MONTH` with your unit in the query",
+        name));
+  }
   if (!entry->value.is_number() && kind != Kind::duration && kind != Kind::text && kind != Kind::boolean) {
     return wrong(
         fmt::format("cannot vary `{}`: its value is not a number, duration, string or boolean. Hint: declare a "
@@ -165,7 +206,9 @@ Result<void> add_parameter(std::string_view text, const catalog::Globals& consta
                     "each element to vary",
                     name));
   }
-  VARPULIS_TRY(std::vector<Value> values, values_of(text.substr(sign + 1), kind));
+  const std::string_view list = text.substr(sign + 1);
+  VARPULIS_TRY(std::vector<Value> values,
+               values_of(entry->sql && kind == Kind::text ? with_double_quotes(list) : std::string(list), kind));
   std::size_t combinations = values.size();
   for (const Parameter& other : to) {
     if (other.name == name)
@@ -175,13 +218,13 @@ Result<void> add_parameter(std::string_view text, const catalog::Globals& consta
   if (combinations > combinations_max) return too_many();
   if (to.size() == parameters_max)
     return wrong(fmt::format("too many --vary options: at most {} constants can be varied", parameters_max));
-  to.push_back({.name = name, .written = entry->value, .values = std::move(values)});
+  to.push_back({.name = name, .written = entry->value, .values = std::move(values), .sql = entry->sql});
   return {};
 }
 
 }  // namespace
 
-Result<Grid> parse_grid(std::span<const std::string> texts, const catalog::Globals& constants) {
+Result<Grid> parse_grid(std::span<const std::string> texts, const Constants& constants) {
   std::vector<Parameter> parameters;
   for (const std::string& text : texts) {
     const Result<void> added = add_parameter(text, constants, parameters);

@@ -3,15 +3,15 @@
 #include <span>
 #include <string>
 
+#include "backtest/constants.h"
 #include "backtest/grid.h"
 #include "base/result.h"
-#include "catalog/evaluation.h"
 
 namespace varpulis::backtest {
 
 /// Each text is `NAME=VALUES`: values and ranges `FROM..TO:STEP`, which include both ends, between commas. They are of
 /// the kind that the constant has in `constants`; equal ones count once. Errors quote the text.
-[[nodiscard]] Result<Grid> parse_grid(std::span<const std::string> texts, const catalog::Globals& constants);
+[[nodiscard]] Result<Grid> parse_grid(std::span<const std::string> texts, const Constants& constants);
 
 /// A value as a program would write it: `90`, `0.5`, `5m`, `"high"`.
 [[nodiscard]] std::string literal_text(const data::Value& value);

@@ -1,6 +1,7 @@
 #include "backtest/variants.h"
 
 #include "backtest/parameters.h"
+#include "engine/edited_compile.h"
 #include "plan/make_plan.h"
 #include "vpl/render_text.h"
 
@@ -52,11 +53,12 @@ Variants::Variants(const Program& program, const Grid& grid, bool explains)
       explains_(explains),
       compilation_(engine::compile(program.name, program.text, program.catalog, program.options)) {}
 
-Result<void> Variants::set_values(std::size_t combination) {
+Result<void> Variants::set_values(engine::Compilation& in, std::size_t combination) const {
   for (std::size_t p = 0; p < grid_.parameters().size(); ++p) {
+    if (grid_.parameters()[p].sql) continue;
     const std::string& name = grid_.parameters()[p].name;
     bool is_set = false;
-    for (vpl::Statement& statement : tree().statements) {
+    for (vpl::Statement& statement : in.program.statements) {
       vpl::Expression* const definition = definition_of(name, statement);
       if (definition == nullptr) continue;
       if (std::exchange(is_set, true)) {
@@ -73,21 +75,36 @@ Result<void> Variants::set_values(std::size_t combination) {
   return {};
 }
 
-Result<std::shared_ptr<const plan::Plan>> Variants::plan(std::size_t combination) {
-  if (const auto found = plans_.find(combination); found != plans_.end()) return found->second;
-  VARPULIS_CHECK(set_values(combination));
-  Diagnostics diagnostics;
-  sema::BoundProgram bound = sema::analyze(
-      tree(), program_.catalog,
-      {.purpose = program_.options.purpose, .outside = program_.options.outside, .explains = explains_}, diagnostics);
+Result<void> Variants::check(const Diagnostics& diagnostics, const vpl::SourceMap& sources,
+                             std::size_t combination) const {
   for (const Diagnostic& found : diagnostics.all()) {
     if (found.severity != Severity::error) continue;
-    std::string text = vpl::render_text(found, compilation_.sources, {});
+    std::string text = vpl::render_text(found, sources, {});
     text.pop_back();
     return Error(ErrorCode::invalid_argument,
                  fmt::format("the program is invalid with {}. Hint: remove the offending value from --vary\n{}",
                              combination_text(grid_, combination), text));
   }
+  return {};
+}
+
+Result<std::shared_ptr<const plan::Plan>> Variants::plan(std::size_t combination) {
+  if (const auto found = plans_.find(combination); found != plans_.end()) return found->second;
+  VARPULIS_CHECK(set_values(compilation_, combination));
+  // A SQL constant can change the translation itself, as in a quantifier, so its text is compiled again.
+  std::optional<engine::Compilation> edited;
+  if (const std::vector<engine::Edit> edits = sql_edits(grid_, combination); !edits.empty()) {
+    edited =
+        engine::compile_edited(program_.name, program_.text, program_.catalog, program_.options, compilation_, edits);
+    VARPULIS_CHECK(check(edited->diagnostics, edited->sources, combination));
+    VARPULIS_CHECK(set_values(*edited, combination));
+  }
+  const engine::Compilation& own = edited ? *edited : compilation_;
+  Diagnostics diagnostics;
+  sema::BoundProgram bound = sema::analyze(
+      own.program, program_.catalog,
+      {.purpose = program_.options.purpose, .outside = program_.options.outside, .explains = explains_}, diagnostics);
+  VARPULIS_CHECK(check(diagnostics, own.sources, combination));
   std::shared_ptr<const plan::Plan> made = plan::make_plan(std::move(bound), plan::PlanOptions{.explains = explains_});
   if (plans_.empty()) outline_ = outline_of(*made);
   else are_alike_ = are_alike_ && outline_ == outline_of(*made);

@@ -3,24 +3,16 @@
 #include <map>
 #include <memory>
 
-#include "backtest/grid.h"
-#include "engine/compile.h"
+#include "backtest/constants.h"
 
 namespace varpulis::backtest {
-
-/// A program that is known to compile.
-struct Program {
-  std::string name, text;
-  const catalog::Catalog& catalog;
-  engine::CompileOptions options;
-};
 
 class Variants {
  public:
   /// Both outlive this. `explains`: conditions come with their conjuncts.
   Variants(const Program& program, const Grid& grid, bool explains);
 
-  /// What is compiled. It may be changed before the first plan().
+  /// What is compiled. It may be changed before the first plan(), unless a parameter is a SQL constant.
   [[nodiscard]] vpl::Program& tree() { return compilation_.program; }
   /// Compiled once, and valid as long as this. Errors: the program does not take these values.
   [[nodiscard]] Result<std::shared_ptr<const plan::Plan>> plan(std::size_t combination);
@@ -31,7 +23,9 @@ class Variants {
   void add_fields_to(data::Projection& projection) const;
 
  private:
-  [[nodiscard]] Result<void> set_values(std::size_t combination);
+  [[nodiscard]] Result<void> set_values(engine::Compilation& in, std::size_t combination) const;
+  [[nodiscard]] Result<void> check(const Diagnostics& diagnostics, const vpl::SourceMap& sources,
+                                   std::size_t combination) const;
 
   const Program& program_;
   const Grid& grid_;

@@ -52,6 +52,7 @@ void Lexer::follow_pattern(const Token& token) {
   if (token.text == "(" && (opens || pattern_depth_ > 0)) ++pattern_depth_;
   if (token.text == ")" && pattern_depth_ > 0) --pattern_depth_;
   if (token.text == ";") pattern_depth_ = 0;
+  if (token.text != ",") is_in_bounds_ = token.text == "{";
 }
 
 Token Lexer::scan() {
@@ -60,7 +61,7 @@ Token Lexer::scan() {
   if (position_ == text_.size()) return token(Token::Kind::end, {});
   if (peek() == '\'' || peek() == '"' || peek() == '`') return quoted();
   if (is_decimal_digit(peek(peek() == '.' ? 1 : 0))) return number();
-  if (peek() == '$' && pattern_depth_ == 0) return prefixed_name();
+  if (peek() == '@' || (peek() == '$' && (pattern_depth_ == 0 || is_in_bounds_))) return prefixed_name();
   while (const std::size_t bytes = name_character_bytes()) position_ += bytes;
   if (position_ == begin_) return symbol();
   return token(Token::Kind::word, ascii_upper(text_.substr(begin_, position_ - begin_)));
@@ -115,8 +116,9 @@ Token Lexer::number() {
 Token Lexer::prefixed_name() {
   ++position_;
   while (const std::size_t bytes = name_character_bytes()) position_ += bytes;
-  if (ascii_upper(text_.substr(begin_, position_ - begin_)) == "$ROWTIME")
-    return token(Token::Kind::quoted_name, "$rowtime");
+  const std::string name = ascii_upper(text_.substr(begin_, position_ - begin_));
+  if (name == "$ROWTIME") return token(Token::Kind::quoted_name, "$rowtime");
+  if (name.size() > 1 && !is_decimal_digit(name[1])) return token(Token::Kind::constant, name.substr(1));
   position_ = begin_;
   return symbol();
 }

@@ -8,10 +8,10 @@
 namespace varpulis::sql {
 
 struct Token {
-  enum class Kind : std::uint8_t { end, word, quoted_name, number, string, symbol };
+  enum class Kind : std::uint8_t { end, word, quoted_name, number, string, symbol, constant };
   Kind kind = Kind::end;
   SourceSpan at = {};
-  std::string text = {};  // a word in upper case; a string or quoted name without its quotes
+  std::string text = {};  // a word, or a constant without `$` or `@`, in upper case; others without their quotes
 };
 
 class Lexer {
@@ -44,6 +44,7 @@ class Lexer {
   std::vector<SourceSpan> comments_;
   std::size_t pattern_depth_ = 0;  // of the parentheses of PATTERN, where `$` is the anchor even before a name
   bool is_after_pattern_ = false;
+  bool is_in_bounds_ = false;  // of a quantifier: `{n,m}`
   bool has_failed_ = false;
 };
 

@@ -21,9 +21,17 @@ TokenCursor::TokenCursor(std::string_view text, std::uint32_t file, Diagnostics&
     tokens_.push_back(lexer_.next());
   } while (tokens_.back().kind != Token::Kind::end && check_limit(text.size(), text_bytes_max, "bytes"));
   has_failed_ = has_failed_ || lexer_.has_failed();
-  if (has_failed_) tokens_ = {Token{.at = {.file = file}}};
   // An error at the end points at the last token rather than at an empty line.
   if (tokens_.size() > 1) tokens_.back().at = tokens_[tokens_.size() - 2].at;
+  if (!has_failed_) expand_constants();
+  if (has_failed_) tokens_ = {Token{.at = {.file = file}}};
+}
+
+void TokenCursor::expand_constants() {
+  ExpandedTokens expanded = read_constants(*this, text_);
+  tokens_ = std::move(expanded.tokens);
+  constants_ = std::move(expanded.constants);
+  position_ = 0;
 }
 
 const Token& TokenCursor::peek(std::size_t ahead) const {

@@ -1,5 +1,6 @@
 #pragma once
 // The parser's position in the tokens. After an error it shows only the end of the text, so every rule returns.
+#include "sql/constants.h"
 #include "sql/expression_syntax.h"
 #include "sql/lexer.h"
 #include "sql/limits.h"
@@ -8,7 +9,8 @@ namespace varpulis::sql {
 
 class TokenCursor {
  public:
-  /// `text` and `diagnostics` outlive the cursor.
+  /// `text` and `diagnostics` outlive the cursor. It shows the values of constants in place of their names, and omits
+  /// their declarations.
   TokenCursor(std::string_view text, std::uint32_t file, Diagnostics& diagnostics);
 
   [[nodiscard]] const Token& peek(std::size_t ahead = 0) const;
@@ -57,12 +59,16 @@ class TokenCursor {
   /// Continues at the next semicolon.
   void recover();
   [[nodiscard]] const std::vector<SourceSpan>& comments() const { return lexer_.comments(); }
+  [[nodiscard]] const std::vector<Constant>& constants() const { return constants_; }
 
  private:
+  void expand_constants();
+
   std::string_view text_;
   Diagnostics& diagnostics_;
   Lexer lexer_;
   std::vector<Token> tokens_;  // the last one is Kind::end
+  std::vector<Constant> constants_;
   std::size_t position_ = 0, depth_ = 0;
   bool has_failed_ = false;
 };

@@ -209,7 +209,14 @@ Result<int> run_backtest(const Invocation& invocation, Session& session) {
   const ProgramText source{.name = invocation.positionals.front(), .text = std::move(text)};
   const std::shared_ptr<const plan::Plan> written = load(source, sema::Purpose::simulate, session);
   if (!written) return exit_failed;
-  Result<backtest::Grid> grid = backtest::parse_grid(invocation.all("vary"), written->globals);
+  const backtest::Program program{
+      .name = source.name,
+      .text = source.text,
+      .catalog = session.catalog,
+      .options = {.purpose = sema::Purpose::simulate,
+                  .read_file = [&](const std::string& path) { return source.read_import(path); },
+                  .outside = outside_of(session)}};
+  Result<backtest::Grid> grid = backtest::parse_grid(invocation.all("vary"), backtest::constants_of(program));
   if (!grid) return usage_error(session, grid.error().message());
   backtest::TimeNotation notation = notation_of(invocation, *written);
   std::optional<std::string> split;
@@ -219,13 +226,6 @@ Result<int> run_backtest(const Invocation& invocation, Session& session) {
     if (parsed.unreadable) return usage_error(session, backtest::unreadable_split(*split));
   }
   VARPULIS_TRY(backtest::Incidents incidents, incidents_of(invocation));
-  const backtest::Program program{
-      .name = source.name,
-      .text = source.text,
-      .catalog = session.catalog,
-      .options = {.purpose = sema::Purpose::simulate,
-                  .read_file = [&](const std::string& path) { return source.read_import(path); },
-                  .outside = outside_of(session)}};
   const Result<backtest::Outcome> outcome = outcome_of({.program = program,
                                                         .written = written,
                                                         .grid = std::move(*grid),
@@ -295,7 +295,7 @@ Command backtest_command() {
                    {"score a rule without changing it",
                     "varpulis backtest hot.vpl history.jsonl --incidents incidents.csv"}},
       .positionals = {{.name = "PROGRAM",
-                       .summary = "Program file. Declare the values to vary with let, const or var",
+                       .summary = "Program file. Declare the values to vary with let, const or var, or in SQL with SET",
                        .required = true},
                       {.name = "EVENTS", .summary = "Event files. Default: standard input", .repeated = true}},
       .options = backtest_options(),

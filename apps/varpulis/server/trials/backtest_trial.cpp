@@ -22,7 +22,8 @@ std::vector<std::string> strings_of_trial(const Trial& trial, std::string_view n
 Result<backtest::Question> backtest_question(const Trial& trial, const backtest::Program& program,
                                              const std::shared_ptr<const plan::Plan>& plan,
                                              const codec::ReaderOptions& events) {
-  VARPULIS_TRY(backtest::Grid grid, backtest::parse_grid(strings_of_trial(trial, "vary"), plan->globals));
+  VARPULIS_TRY(backtest::Grid grid,
+               backtest::parse_grid(strings_of_trial(trial, "vary"), backtest::constants_of(program)));
   codec::ReaderOptions table{.path = "incidents", .text = trial.given("incidents")};
   if (!table.text->starts_with('{') && !table.text->starts_with('[')) table.format = &codec::csv_format();
   VARPULIS_TRY(backtest::Incidents incidents, backtest::read_incidents(std::move(table)));
