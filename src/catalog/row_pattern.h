@@ -13,6 +13,7 @@ struct BoundRowPattern {
   std::vector<ExpressionPtr> expressions;
   std::vector<const AggregateDescriptor*> aggregates;  // by reading; null: it is no aggregate
   PatternPtr description;
+  std::vector<Conjuncts> conjuncts = {};  // by expression, where explanations are asked for
 };
 
 }  // namespace varpulis::catalog

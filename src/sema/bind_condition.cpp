@@ -8,8 +8,8 @@
 
 namespace varpulis::sema {
 
-catalog::ExpressionPtr bind_condition(const vpl::Program& program, const catalog::Catalog& catalog, const vpl::Expression& condition,
-                                      Diagnostics& diagnostics) {
+catalog::ExpressionPtr bind_condition(const vpl::Program& program, const catalog::Catalog& catalog,
+                                      const vpl::Expression& condition, Diagnostics& diagnostics, bool is_sql) {
   const AnalysisOptions options;
   Diagnostics of_program;  // reported where the program was compiled
   Analysis analysis{.program = program, .catalog = catalog, .options = options, .diagnostics = of_program, .declarations = {}, .bound = {}, .stream_shapes = {}, .emitted_types = {}};
@@ -17,6 +17,7 @@ catalog::ExpressionPtr bind_condition(const vpl::Program& program, const catalog
   lower_functions(analysis);
   bind_variables(analysis);
   Analysis own{.program = program, .catalog = catalog, .options = options, .diagnostics = diagnostics, .declarations = std::move(analysis.declarations), .bound = std::move(analysis.bound), .stream_shapes = {}, .emitted_types = {}};
+  own.binds_sql = is_sql;
   const Shape open;
   Scope scope;
   scope.shape = &open;

@@ -1,23 +1,25 @@
 #include "sema/bind_row_pattern.h"
 
 #include "catalog/row_pattern.h"
+#include "sema/lower_conjuncts.h"
 
 namespace varpulis::sema {
 namespace {
 
-std::vector<catalog::ExpressionPtr> lower_clause_expressions(Analysis& analysis, Pipeline& pipeline,
-                                                             const vpl::Call& call) {
+catalog::BoundRowPattern lower_clause(Analysis& analysis, Pipeline& pipeline, const vpl::Call& call) {
   const rowpattern::Clause& clause = *call.row_pattern;
   Locals readings;
   for (const rowpattern::Reading& reading : clause.readings) readings.add(reading.name);
   const Shape no_fields{.closed = true, .fields = {}};
   Scope of_formulas{.shape = &no_fields, .aliases = {}, .locals = &readings};
   pipeline.scope.shape = &pipeline.shape;
-  std::vector<catalog::ExpressionPtr> lowered(clause.is_formula.size());
-  for (std::size_t i = 0; i < lowered.size(); ++i)
-    lowered[i] =
-        lower(analysis, clause.is_formula[i] ? of_formulas : pipeline.scope, *call.arguments[i].value).expression;
-  return lowered;
+  catalog::BoundRowPattern bound{.clause = call.row_pattern};
+  for (std::size_t i = 0; i < clause.is_formula.size(); ++i) {
+    Scope& scope = clause.is_formula[i] ? of_formulas : pipeline.scope;
+    bound.expressions.push_back(lower(analysis, scope, *call.arguments[i].value).expression);
+    add_lowered_conjuncts(analysis, scope, *call.arguments[i].value, bound.conjuncts.emplace_back());
+  }
+  return bound;
 }
 
 catalog::PatternPtr describe_row_pattern(Analysis& analysis, const std::string& stream,
@@ -53,8 +55,7 @@ catalog::PatternPtr describe_row_pattern(Analysis& analysis, const std::string& 
 
 std::optional<catalog::BoundOperator> bind_row_pattern(Analysis& analysis, Pipeline& pipeline, const vpl::Call& call) {
   const rowpattern::Clause& clause = *call.row_pattern;
-  catalog::BoundRowPattern bound{.clause = call.row_pattern,
-                                 .expressions = lower_clause_expressions(analysis, pipeline, call)};
+  catalog::BoundRowPattern bound = lower_clause(analysis, pipeline, call);
   if (clause.rows == rowpattern::RowsPerMatch::one) pipeline.shape = {.closed = true, .fields = {}};
   for (const rowpattern::Measure& measure : clause.measures) pipeline.shape.fields[measure.name] = {};
   pipeline.claims.keeps_fields = false;

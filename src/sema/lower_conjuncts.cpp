@@ -1,6 +1,7 @@
 #include "sema/lower_conjuncts.h"
 
 #include "sema/conjuncts.h"
+#include "sema/sql_conjuncts.h"
 
 namespace varpulis::sema {
 namespace {
@@ -25,6 +26,10 @@ void add_lowered_conjuncts(Analysis& analysis, Scope& scope, const vpl::Expressi
   std::vector<const vpl::Expression*> parts;
   add_conjuncts(condition, parts);
   for (const vpl::Expression* part : parts) {
+    if (const std::vector<SqlConjunct> of_sql = sql_conjuncts(*part); !of_sql.empty()) {
+      for (const SqlConjunct& each : of_sql) add_sql_conjunct(analysis, scope, each, to);
+      continue;
+    }
     catalog::Conjunct conjunct{.at = part->at, .holds = lower(analysis, scope, *part).expression};
     conjunct.text = conjunct.holds->text();
     if (const auto* binary = std::get_if<vpl::Binary>(&part->node); binary != nullptr && !comparison(binary->op).empty()) {

@@ -1,1 +1,1 @@
-varpulis_library(whynot DEPS engine codec TEST_DEPS ops functions input APART investigate.cpp render_json.cpp render_text.cpp)
+varpulis_library(whynot DEPS engine codec sql TEST_DEPS ops functions input APART investigate.cpp render_json.cpp render_text.cpp)

@@ -77,6 +77,7 @@ struct Run {
   EventPtr ended_by;                   // the event that did; null: time, or the end of input
   std::optional<EventTime> deadline;   // that passed
   std::string reached;                 // how far it came, in words
+  std::string ending;                  // in words, of MATCH_RECOGNIZE; empty: `end` says it
   std::vector<std::string> waited_for;  // steps that could have come next, in words
   std::vector<Refusal> refusals;       // the nearest ones
   std::uint64_t refused = 0;           // all of them
@@ -140,6 +141,7 @@ struct Answer {
   bool is_pattern = false;
   std::string pattern;                           // with its settings, in the words of a program
   std::vector<std::string> steps;                // in words
+  std::vector<std::string> variables;            // of MATCH_RECOGNIZE, by step; empty for a pattern of VPL
   std::map<std::string, std::uint64_t> fitting;  // events that fit, by type
   std::vector<std::string> not_read;             // types among them that the rule does not read
   std::set<std::string, std::less<>> types_seen;  // of the input, as far as it was looked at
@@ -165,7 +167,9 @@ struct Answer {
 
   /// Whether the rule gave what the question is about.
   [[nodiscard]] bool has_come_out() const {
-    return is_pattern ? std::any_of(matches.begin(), matches.end(), [](const FoundMatch& match) { return match.came_out; }) : came_out > 0;
+    return is_pattern && variables.empty()
+               ? std::any_of(matches.begin(), matches.end(), [](const FoundMatch& match) { return match.came_out; })
+               : came_out > 0;
   }
 };
 

@@ -10,8 +10,7 @@
 namespace varpulis::whynot {
 namespace {
 
-/// The stream of the program: operators before its first arrow are a stage of their own, named `Stream#1`.
-std::string stream_of(const plan::Stage& stage) { return stage.name.substr(0, stage.name.find('#')); }
+std::string stream_of(const plan::Stage& stage) { return written_name(stage.name); }
 
 /// The Stop::depth of a stage's input filters; its operators follow.
 std::int64_t depth_of_inputs(const plan::Plan& plan, const plan::Stage& stage) {
@@ -22,12 +21,18 @@ std::int64_t depth_of_inputs(const plan::Plan& plan, const plan::Stage& stage) {
 
 }  // namespace
 
-Inspection::Inspection(const plan::Plan& plan, const plan::Stage& rule, const Setting& setting, std::int64_t slack, RunChoice* choice)
-    : plan_(plan), rule_(rule), setting_(setting), slack_(slack), choice_(choice), streams_{rule.name} {
+std::int64_t depth_of(const plan::Plan& plan, const plan::Stage& stage, std::size_t op) {
+  return depth_of_inputs(plan, stage) + 1 + static_cast<std::int64_t>(op);
+}
+
+Inspection::Inspection(const plan::Plan& plan, const plan::Stage& rule, const Setting& setting, std::int64_t slack,
+                       const QueryText& text, RunChoice* choice)
+    : plan_(plan), rule_(rule), setting_(setting), slack_(slack), text_(text), choice_(choice), streams_{rule.name} {
   for (const std::uint32_t rank : rule.upstream) streams_.insert(plan.stages[rank].name);
   for (std::size_t op = 0; op < rule.operators.size(); ++op) {
-    if (!catalog::makes_matches(rule.operators[op])) continue;
-    pattern_ = rule.operators[op].spec->pattern();
+    const catalog::PatternPtr pattern = rule.operators[op].spec->pattern();
+    if (!catalog::makes_matches(rule.operators[op]) || (pattern && pattern->is_row_pattern)) continue;
+    pattern_ = pattern;
     match_op_ = op;
   }
 }
@@ -86,7 +91,9 @@ void Inspection::check_filters(std::string_view type, const data::Rows& rows, co
 }
 
 std::vector<Reason> Inspection::reasons(const catalog::Conjuncts& conjuncts, const data::Rows& rows, std::size_t i) {
-  return unmet(conjuncts, rows.slice(i, 1), evaluation_);
+  std::vector<Reason> found = unmet(conjuncts, rows.slice(i, 1), evaluation_);
+  for (Reason& each : found) text_.reword(each);
+  return found;
 }
 
 EventPtr Inspection::event_of(const data::Rows& rows, std::size_t i, bool fits) const {
@@ -94,11 +101,12 @@ EventPtr Inspection::event_of(const data::Rows& rows, std::size_t i, bool fits) 
   event->position = position_of(rows, i);
   event->time = rows.time(i);
   event->type = rows.type_of(i);
+  event->fields = data::row_as_map(*rows.batch, rows.row(i));
+  text_.reword(*event);
   if (event->type.find('#') != std::string::npos) {
     const auto stage = std::ranges::find(plan_.stages, event->type, &plan::Stage::name);
     if (stage != plan_.stages.end()) event->type = stage->inputs.front().type;
   }
-  event->fields = data::row_as_map(*rows.batch, rows.row(i));
   event->fits = fits;
   return event;
 }
@@ -116,14 +124,19 @@ void Inspection::stopped(Stop stop, const data::Rows& rows, const data::Bitmap& 
   known.reasons = reasons(conjuncts, rows, row);
 }
 
-Stop Inspection::stop_of_match(const catalog::BoundOperator& by, const data::Rows& rows, std::size_t i) {
-  return {.stream = stream_of(rule_),
-          .by = by.spec->describe(),
+Stop Inspection::stop_of_row(const plan::Stage& stage, std::size_t op, const data::Rows& rows, std::size_t i) {
+  const catalog::BoundOperator& by = stage.operators[op];
+  return {.stream = stream_of(stage),
+          .by = text_.label(by),
           .events = 1,
           .example = event_of(rows, i, true),
           .reasons = reasons(by.conjuncts, rows, i),
           .at = by.at,
-          .depth = &by - rule_.operators.data()};
+          .depth = static_cast<std::int64_t>(op)};
+}
+
+Stop Inspection::stop_of_match(const catalog::BoundOperator& by, const data::Rows& rows, std::size_t i) {
+  return stop_of_row(rule_, static_cast<std::size_t>(&by - rule_.operators.data()), rows, i);
 }
 
 // ---- Rows in the streams ----
@@ -137,7 +150,7 @@ void Inspection::rows_passed(std::string_view stream, std::size_t op, const data
   for (std::size_t i = 0; i < out.size(); ++i) passed.insert(out.root(i));
   const bool behind_match = &*stage == &rule_ && pattern_ && op > match_op_;
   if (!behind_match) setting_.add_derived(in, fitting_);
-  const std::int64_t depth = depth_of_inputs(plan_, *stage) + 1 + static_cast<std::int64_t>(op);
+  const std::int64_t depth = depth_of(plan_, *stage, op);
   data::Bitmap dropped(in.size(), false);
   std::shared_ptr<const data::Rows> kept;  // `in`, where matches of this epoch were stopped
   for (std::size_t i = 0; i < in.size(); ++i) {
@@ -146,7 +159,7 @@ void Inspection::rows_passed(std::string_view stream, std::size_t op, const data
     if (!lets_through(*by.spec)) {
       if (behind_match || by.spec->passes_event() || !fitting_.contains(root)) continue;
       seen_.consumed_depth = std::max(seen_.consumed_depth, depth);
-      ++seen_.went_into[fmt::format("`{}` of {}", by.spec->describe(), stream_of(*stage))];
+      ++seen_.went_into[fmt::format("`{}` of {}", text_.label(by), stream_of(*stage))];
     } else if (behind_match) {
       if (const auto match = match_of_root_.find(root); match != match_of_root_.end()) {
         seen_.matches[match->second].stop = stop_of_match(by, in, i);
@@ -159,8 +172,7 @@ void Inspection::rows_passed(std::string_view stream, std::size_t op, const data
       dropped.set(i, true);
     }
   }
-  stopped({.stream = stream_of(*stage), .by = by.spec->describe(), .at = by.at, .depth = depth}, in, dropped,
-          by.conjuncts);
+  stopped({.stream = stream_of(*stage), .by = text_.label(by), .at = by.at, .depth = depth}, in, dropped, by.conjuncts);
 }
 
 void Inspection::stage_left(std::string_view stream, const data::Rows& rows) {

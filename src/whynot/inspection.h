@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "whynot/answer.h"
+#include "whynot/query_text.h"
 #include "whynot/replay.h"
 #include "whynot/run_choice.h"
 
@@ -14,6 +15,9 @@ namespace varpulis::whynot {
 
 /// Whether what an operator does not pass on is stopped by it. Others keep rows for later, or make new ones of them.
 [[nodiscard]] inline bool lets_through(const catalog::OperatorSpec& by) { return by.passes_event() && !by.holds_rows(); }
+
+/// The Stop::depth of an operator.
+[[nodiscard]] std::int64_t depth_of(const plan::Plan& plan, const plan::Stage& stage, std::size_t op);
 
 /// Looks on while the rule as it is runs over the input, and keeps what concerns the question: runs that take an event that fits in the window,
 /// events that were refused, rows that operators stopped, matches.
@@ -28,10 +32,17 @@ class Inspection final : public Spectator, public catalog::PatternObserver {
       2'000'000;  // of events with the other open runs, to find nearer misses
 
   /// All outlive it; `rule` is the stage asked about. `choice`: what decides about the runs of the plan; null: there are all.
-  Inspection(const plan::Plan& plan, const plan::Stage& rule, const Setting& setting, std::int64_t slack, RunChoice* choice = nullptr);
+  Inspection(const plan::Plan& plan, const plan::Stage& rule, const Setting& setting, std::int64_t slack,
+             const QueryText& text, RunChoice* choice = nullptr);
 
   /// After the pass: writes down what was seen, all runs in the order in which they ended.
   void conclude(Answer& answer);
+
+  /// Whether the question is about the row with this root; follow() makes it so.
+  [[nodiscard]] bool fits(std::uint64_t root) const { return fitting_.contains(root); }
+  void follow(std::uint64_t root) { fitting_.insert(root); }
+  /// During rows_passed(): why the operator dropped the i-th row.
+  [[nodiscard]] Stop stop_of_row(const plan::Stage& stage, std::size_t op, const data::Rows& rows, std::size_t i);
 
   bool before(const data::Epoch& epoch) override;
   [[nodiscard]] catalog::PatternObserver* pattern_observer() override { return this; }
@@ -77,6 +88,7 @@ class Inspection final : public Spectator, public catalog::PatternObserver {
   const plan::Stage& rule_;
   const Setting& setting_;
   std::int64_t slack_;
+  const QueryText& text_;
   RunChoice* choice_;
   catalog::PatternPtr pattern_;                 // null: the rule has none
   std::size_t match_op_ = 0;                    // where it is matched

@@ -4,10 +4,10 @@
 
 #include "base/edit_distance.h"
 #include "catalog/correlation.h"
-#include "sema/bind_condition.h"
-#include "vpl/parser.h"
 #include "whynot/changes.h"
+#include "whynot/condition.h"
 #include "whynot/inspection.h"
+#include "whynot/investigate_query.h"
 #include "whynot/ranking.h"
 #include "whynot/survey.h"
 #include "whynot/vocabulary.h"
@@ -36,42 +36,6 @@ Result<const plan::Stage*> find_rule(const plan::Plan& plan, const std::string& 
             name));
   return Error(ErrorCode::not_found,
                fmt::format("unknown stream `{}`. Hint: use one of {}", name, fmt::join(names, ", ")));
-}
-
-/// The analysis observes VPL patterns, and edits the text of the rule and of the streams that it reads.
-Result<void> check_is_vpl(const engine::Compilation& program, const plan::Stage& rule) {
-  std::set<std::string_view> streams = {rule.name};
-  for (const std::uint32_t rank : rule.needed) streams.insert(program.plan->stages[rank].name);
-  for (const vpl::Statement& statement : program.program.statements) {
-    const auto* const stream = std::get_if<vpl::StreamDeclaration>(&statement.node);
-    if (stream == nullptr || !stream->is_sql || !streams.contains(stream->name.text)) continue;
-    return Error(
-        ErrorCode::unsupported,
-        fmt::format("cannot analyze `{}`: whynot does not support SQL. Hint: `ALL ROWS PER MATCH WITH UNMATCHED ROWS` "
-                    "and `CLASSIFIER()` show how each row was matched",
-                    rule.name));
-  }
-  return {};
-}
-
-/// The condition, as the value of a declaration of its own.
-Result<catalog::ExpressionPtr> bind_where(const Case& of, const engine::Compilation& program, const std::string& where) {
-  if (where.empty()) return catalog::ExpressionPtr();
-  Diagnostics findings;
-  const vpl::Program parsed = vpl::parse(fmt::format("let condition = {}\n", where), {}, findings);
-  const auto* declared = parsed.statements.size() == 1 ? std::get_if<vpl::VariableDeclaration>(&parsed.statements.front().node) : nullptr;
-  catalog::ExpressionPtr bound;
-  if (!findings.has_errors() && declared != nullptr) bound = sema::bind_condition(program.program, of.catalog, declared->value, findings);
-  for (const Diagnostic& each : findings.all()) {
-    if (each.severity == Severity::error)
-      return Error(ErrorCode::invalid_argument,
-                   fmt::format("invalid condition `{}`: {}. Hint: write a boolean expression, such as `id == 7`", where,
-                               each.message));
-  }
-  if (!bound)
-    return Error(ErrorCode::invalid_argument,
-                 fmt::format("`{}` is not a condition. Hint: use a boolean expression, such as `id == 7`", where));
-  return bound;
 }
 
 std::string_view name(catalog::PatternObserver::End end) {
@@ -134,9 +98,10 @@ Result<std::vector<SurveyedMatch>> inspect(const Case& of, const engine::Compila
   if (!own.plan) return inspect(of, program, {}, rule, setting, slack, answer);  // not a program any more
   VARPULIS_TRY(const plan::Stage* const stage, find_rule(*own.plan, rule));
   const catalog::PatternPtr pattern = pattern_of(*stage);
+  const QueryText text(own);
   if (!pattern || !has_independent_runs(*pattern)) {
     const std::shared_ptr<const plan::Plan> plan = arranged(*own.plan, rule, {});
-    Inspection inspection(*plan, **find_rule(*plan, rule), setting, slack);
+    Inspection inspection(*plan, **find_rule(*plan, rule), setting, slack, text);
     VARPULIS_CHECK(replay(of, plan, inspection));
     inspection.conclude(answer);
     return std::vector<SurveyedMatch>();
@@ -154,12 +119,34 @@ Result<std::vector<SurveyedMatch>> inspect(const Case& of, const engine::Compila
   if (const std::optional<std::int64_t> nearest = survey.nearest_first_row()) wanted.insert(*nearest);
   RunChoice choice(pattern, setting, std::move(wanted));
   const std::shared_ptr<const plan::Plan> plan = arranged(*own.plan, rule, {.entrance = &choice, .chooses_runs = true});
-  Inspection inspection(*plan, **find_rule(*plan, rule), setting, slack, &choice);
+  Inspection inspection(*plan, **find_rule(*plan, rule), setting, slack, text, &choice);
   VARPULIS_CHECK(replay(of, plan, inspection));
   inspection.conclude(answer);
   correct_outcomes(survey.matches(), **find_rule(*plan, rule), answer.matches);
   answer.matches_seen = survey.matches().size();
   return survey.matches();
+}
+
+Result<void> add_unknown_names(const Case& of, const plan::Plan& plan, const plan::Stage& rule,
+                               const catalog::BoundExpression* where, Answer& answer) {
+  const auto has_come = [&](const std::string& type) { return answer.types_seen.contains(type); };
+  if (!answer.fitting.empty() && std::ranges::all_of(types_awaited(plan, rule), has_come)) return {};
+  VARPULIS_TRY(const Vocabulary known, vocabulary(of, plan));
+  answer.unknown_names = unknown_names(known, plan, rule, answer.fitting.empty() ? where : nullptr);
+  return {};
+}
+
+/// The WITHIN of the last row pattern that has one, or else the default.
+std::int64_t query_span(const plan::Plan& plan, const plan::Stage& rule) {
+  std::int64_t span = span_default;
+  const auto consider = [&](std::uint32_t rank) {
+    const catalog::PatternPtr pattern = pattern_of(plan.stages[rank]);
+    if (pattern && pattern->is_row_pattern && pattern->within)
+      span = static_cast<std::int64_t>(std::min<std::uint64_t>(*pattern->within, endless_slack));
+  };
+  std::ranges::for_each(rule.upstream, consider);
+  consider(rule.rank);
+  return span;
 }
 
 }  // namespace
@@ -169,12 +156,25 @@ Result<Answer> investigate(const Case& of, const Question& question) {
   if (!program.plan)
     return Error(ErrorCode::invalid_argument, "the program has errors. Hint: run `varpulis check` to list them");
   VARPULIS_TRY(const plan::Stage* const rule, find_rule(*program.plan, question.rule));
-  VARPULIS_CHECK(check_is_vpl(program, *rule));
-  VARPULIS_TRY(const catalog::ExpressionPtr where, bind_where(of, program, question.where));
+  const bool uses_sql = QueryText(program).is_used_by(*rule);
+  VARPULIS_TRY(const catalog::ExpressionPtr where, bind_where(of, program, question.where, uses_sql));
   VARPULIS_TRY(const std::optional<EventTime> first, first_time(of, *program.plan));
 
   Answer answer{.rule = question.rule, .where = question.where};
   const catalog::PatternPtr pattern = pattern_of(*rule);
+  if (uses_sql && (!pattern || pattern->is_row_pattern)) {
+    if (question.around && first) {
+      answer.around = question.around->at(*first);
+      answer.span = question.span.value_or(query_span(*program.plan, *rule));
+    }
+    if (pattern) answer.hash = pattern->rule;
+    const Setting setting(where, program.plan->globals, answer.around, answer.span.value_or(0));
+    VARPULIS_CHECK(investigate_query(of, program, setting, question.tries_changes, answer));
+    VARPULIS_CHECK(add_unknown_names(of, *program.plan, *rule, where.get(), answer));
+    choose_matches(answer);
+    choose_runs(answer, question.runs_max);
+    return answer;
+  }
   for (const catalog::BoundOperator& each : rule->operators) {
     if (!catalog::makes_matches(each)) continue;
     // Plans write it as "match(...)".
@@ -191,7 +191,7 @@ Result<Answer> investigate(const Case& of, const Question& question) {
       if (!question.span) span = within;
       slack = slack_in_bounds * within;
     } else {
-      slack = INT64_MAX / 4;
+      slack = endless_slack;
     }
   }
   if (question.around && first) {
@@ -219,11 +219,8 @@ Result<Answer> investigate(const Case& of, const Question& question) {
   } else {
     VARPULIS_TRY(matches, inspect(of, program, {}, question.rule, setting, slack, answer));
   }
-  const auto has_come = [&](const std::string& type) { return answer.types_seen.contains(type); };
-  if (answer.fitting.empty() || !std::ranges::all_of(types_awaited(*program.plan, *rule), has_come)) {
-    VARPULIS_TRY(const Vocabulary known, vocabulary(of, *program.plan));
-    answer.unknown_names = unknown_names(known, *program.plan, *rule, answer.fitting.empty() ? where.get() : nullptr);
-  }
+  VARPULIS_CHECK(add_unknown_names(of, *program.plan, *rule, where.get(), answer));
+  if (uses_sql && !answer.has_come_out()) VARPULIS_CHECK(note_unmatched_views(of, program, setting, answer));
   if (answer.has_too_many_matches) {
     answer.notes.push_back(fmt::format(
         "the input after the first {} matches was not examined. Hint: narrow the search with --where or --around",

@@ -136,6 +136,7 @@ class Text {
   // ---- Runs ----
 
   [[nodiscard]] std::string alias(std::uint32_t step) const {
+    if (!answer_.variables.empty()) return answer_.variables[step];
     // Steps are told as "Type as alias where ...".
     const std::string& text = answer_.steps[step];
     const std::string before = text.substr(0, text.find(" where "));
@@ -182,7 +183,7 @@ class Text {
   }
 
   void refusal(const Refusal& each) {
-    line("  rejected: {}", event_line(*each.event, {}));
+    line("  rejected: {}", event_line(*each.event, answer_.variables.empty() ? "" : alias(each.step)));
     for (const Reason& reason : each.reasons) line("    {}", reason_text(reason));
   }
 
@@ -199,7 +200,8 @@ class Text {
     for (std::size_t i = 0; i < answer_.changes.size() && i < changes_shown_max; ++i) {
       const Change& change = answer_.changes[i];
       line("  {}. {}", i + 1, change.text);
-      line("     at {}, with {}", format_time(change.time), positions_text(change.positions));
+      if (change.positions.empty()) line("     at {}", format_time(change.time));
+      else line("     at {}, with {}", format_time(change.time), positions_text(change.positions));
     }
     if (answer_.changes.size() > changes_shown_max)
       line("  and with {} more changes (--json lists them)", answer_.changes.size() - changes_shown_max);

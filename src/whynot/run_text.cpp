@@ -36,6 +36,7 @@ std::string reason_text(const Reason& reason) { return reason.found.empty() ? re
 
 std::string ending_text(const Run& run) {
   using enum catalog::PatternObserver::End;
+  if (!run.ending.empty()) return run.ending;
   const auto by = [&](std::string_view what) { return run.ended_by ? fmt::format("{} {}", what, event_line(*run.ended_by, {})) : fmt::format("{} time", what); };
   switch (run.end) {
     case completed: return "matched";

@@ -3,27 +3,12 @@
 #include <algorithm>
 
 namespace varpulis::whynot {
-namespace {
-
-std::string edited(std::string_view text, std::uint32_t file, std::vector<Edit> edits) {
-  std::erase_if(edits, [&](const Edit& edit) { return edit.at.file != file; });
-  std::ranges::stable_sort(edits, std::greater{}, [](const Edit& edit) { return edit.at.begin; });
-  std::string result(text);
-  for (const Edit& edit : edits) result.replace(edit.at.begin, edit.at.end - edit.at.begin, edit.text);
-  return result;
-}
-
-}  // namespace
 
 engine::Compilation compile(const Case& of, const engine::Compilation* original, const std::vector<Edit>& edits) {
   engine::CompileOptions options{.purpose = sema::Purpose::simulate, .outside = of.outside, .records_matches = true, .explains = true};
-  options.read_file = [&](const std::string& path) -> Result<std::string> {
-    for (std::uint32_t file = 1; original != nullptr && file < original->sources.size(); ++file) {
-      if (original->sources.name(file) == path) return edited(original->sources.text(file), file, edits);
-    }
-    return of.read_file(path);
-  };
-  return engine::compile(of.name, edited(of.text, 0, edits), of.catalog, options);
+  options.read_file = of.read_file;
+  return original == nullptr ? engine::compile(of.name, of.text, of.catalog, options)
+                             : engine::compile_edited(of.name, of.text, of.catalog, options, *original, edits);
 }
 
 std::vector<Edit> selection_edits(const engine::Compilation& program, std::string_view stream) {
@@ -37,6 +22,12 @@ std::vector<Edit> selection_edits(const engine::Compilation& program, std::strin
     }
   }
   return edits;
+}
+
+catalog::FieldUse::Names Setting::fields() const {
+  catalog::FieldUse use;
+  if (where_) where_->collect_fields(use);
+  return std::move(use.fields);
 }
 
 data::Bitmap Setting::fitting(const data::Rows& rows, catalog::EvaluationContext& context) const {

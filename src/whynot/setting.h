@@ -3,16 +3,12 @@
 #include <string>
 #include <unordered_set>
 
-#include "engine/compile.h"
+#include "engine/edited_compile.h"
 #include "whynot/question.h"
 
 namespace varpulis::whynot {
 
-/// Texts that stand in place of others in a program.
-struct Edit {
-  SourceSpan at;
-  std::string text;
-};
+using engine::Edit;
 
 /// The program with some texts replaced, compiled to be looked at. Findings are those of the program as it is: the user
 /// has seen them.
@@ -21,6 +17,9 @@ struct Edit {
 /// What takes `.selection(...)` out of a stream.
 [[nodiscard]] std::vector<Edit> selection_edits(const engine::Compilation& program, std::string_view stream);
 
+/// The slack of a pass that reads the whole input.
+inline constexpr std::int64_t endless_slack = INT64_MAX / 4;
+
 /// Which events a question is about, and when.
 class Setting {
  public:
@@ -28,8 +27,9 @@ class Setting {
   Setting(catalog::ExpressionPtr where, const catalog::Globals& globals, std::optional<EventTime> around, std::int64_t span)
       : where_(std::move(where)), globals_(globals), around_(around), span_(span) {}
 
-  [[nodiscard]] bool in_window(EventTime time) const {
-    return !around_ || (time.ns >= around_->ns - span_ && time.ns <= around_->ns + span_);
+  [[nodiscard]] bool in_window(EventTime time) const { return overlaps(time, time); }
+  [[nodiscard]] bool overlaps(EventTime from, EventTime to) const {
+    return !around_ || (to.ns >= around_->ns - span_ && from.ns <= around_->ns + span_);
   }
   /// Nothing that comes later can matter for runs that overlap the window; `slack` in ns.
   [[nodiscard]] bool is_over(EventTime time, std::int64_t slack) const { return around_ && time.ns - span_ - slack > around_->ns; }
@@ -37,6 +37,8 @@ class Setting {
   [[nodiscard]] std::optional<EventTime> around() const { return around_; }
   [[nodiscard]] std::int64_t span() const { return span_; }
 
+  /// Those that the condition reads.
+  [[nodiscard]] catalog::FieldUse::Names fields() const;
   /// The rows for which the condition holds.
   [[nodiscard]] data::Bitmap fitting(const data::Rows& rows, catalog::EvaluationContext& context) const;
   /// Adds the roots of derived rows, such as aggregates, for which the condition holds in the window.

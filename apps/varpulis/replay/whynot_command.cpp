@@ -109,7 +109,9 @@ Command whynot_command() {
        .letter = 'e',
        .kind = ValueKind::file,
        .summary = "Event file (.evt, JSON Lines or CSV). Omit for a recording"},
-      text_option("where", "CONDITION", "VPL condition that selects the events to investigate. Default: all events"),
+      text_option("where", "CONDITION",
+                  "Condition that selects the events to investigate, in VPL or, for a rule that uses SQL, in SQL. "
+                  "Default: all events"),
       text_option("around", "TIME",
                   "Time to investigate: a timestamp such as 2026-03-02T10:02:00Z, a time of day such as 10:02, or a "
                   "duration after the first "

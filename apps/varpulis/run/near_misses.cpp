@@ -6,6 +6,7 @@
 #include "apps/varpulis/text/listing.h"
 #include "base/digits.h"
 #include "whynot/investigate.h"
+#include "whynot/query_text.h"
 #include "whynot/run_text.h"
 
 namespace varpulis::app {
@@ -63,7 +64,8 @@ report::NearMiss near_miss(const whynot::Run& run, const std::string& stream, co
 }
 
 report::WhyNot told(const whynot::Answer& answer, const catalog::PatternPtr& pattern, const report::AddedFields& added) {
-  report::WhyNot rule{.stream = answer.rule, .runs = {}, .others = {}, .changes = {}, .findings = {}};
+  const std::string stream = whynot::written_name(answer.rule);
+  report::WhyNot rule{.stream = stream, .runs = {}, .others = {}, .changes = {}, .findings = {}};
   // The later part of a match is no miss.
   const auto has_matched = [&](const whynot::Run& run) {
     return std::ranges::any_of(answer.matches, [&](const whynot::FoundMatch& match) {
@@ -71,7 +73,8 @@ report::WhyNot told(const whynot::Answer& answer, const catalog::PatternPtr& pat
     });
   };
   for (const whynot::Run& run : answer.runs) {
-    if (is_near(run) && !has_matched(run)) rule.runs.push_back(near_miss(without_added_fields(run, added), answer.rule, pattern));
+    if (is_near(run) && !has_matched(run))
+      rule.runs.push_back(near_miss(without_added_fields(run, added), stream, pattern));
   }
   if (!rule.runs.empty()) {
     for (const auto& [what, count] : answer.others) {
@@ -88,7 +91,7 @@ report::WhyNot told(const whynot::Answer& answer, const catalog::PatternPtr& pat
   for (const whynot::Stop& stop : answer.stops)
     rule.findings.push_back(
         fmt::format("{} events did not pass `{}` in {}", grouped(stop.events), stop.by, stop.stream));
-  if (rule.findings.empty()) rule.findings.push_back(fmt::format("No event started a match of {}", answer.rule));
+  if (rule.findings.empty()) rule.findings.push_back(fmt::format("No event started a match of {}", stream));
   return rule;
 }
 
@@ -120,10 +123,6 @@ void add_near_misses(const whynot::Case& of, const plan::Plan& plan, const repor
     whynot::Question question{.rule = stream, .where = {}, .around = {}, .span = {}};
     question.tries_changes = !matched.contains(stream) && facts.events <= events_changed_max;
     const Result<whynot::Answer> answer = whynot::investigate(of, question);
-    if (!answer && answer.error().code() == ErrorCode::unsupported && !plan.sql.tables.empty()) {
-      facts.why_not_note = "Near-miss analysis does not support rules that use SQL.";
-      continue;
-    }
     if (!answer) {
       facts.why_not_note = fmt::format("Near-miss analysis failed: {}", answer.error().message());
       return;

@@ -7,11 +7,16 @@ namespace varpulis::ops {
 namespace rowpatterns {
 namespace {
 
-class MatchRecognizeSpec final : public catalog::OperatorSpec {
+class MatchRecognizeSpec final : public catalog::OperatorSpec, public catalog::ObservableRowPattern {
  public:
   explicit MatchRecognizeSpec(const catalog::BoundCall& call)
       : plan_(std::make_shared<const Plan>(*call.row_pattern)), clause_(plan_->clause), roots_(call) {}
+  MatchRecognizeSpec(std::shared_ptr<const Plan> plan, RootNumbers roots)
+      : plan_(std::move(plan)), clause_(plan_->clause), roots_(roots) {}
 
+  [[nodiscard]] catalog::OperatorSpecPtr observed_by(catalog::RowPatternObserver& observer) const override {
+    return std::make_shared<MatchRecognizeSpec>(std::make_shared<const Plan>(plan_->bound, &observer), roots_);
+  }
   [[nodiscard]] std::unique_ptr<catalog::Operator> make() const override { return make_recognizer(plan_, roots_); }
   [[nodiscard]] std::string describe() const override { return fmt::format("match_recognize({})", clause_.text); }
   [[nodiscard]] catalog::PatternPtr pattern() const override { return plan_->bound.description; }
@@ -22,7 +27,7 @@ class MatchRecognizeSpec final : public catalog::OperatorSpec {
       if (variable.filter) plan_->bound.expressions[*variable.filter]->collect_fields(use);
     }
     if (key()) key()->collect_fields(use);
-    use.everything = use.everything || pattern()->records_matches;
+    use.everything = use.everything || pattern()->records_matches || plan_->observer != nullptr;
   }
   [[nodiscard]] catalog::OperatorFlags flags() const override {
     // It needs time even without deadlines: only then does the runtime follow its lower bound step by step.

@@ -14,6 +14,10 @@ class MatchRows {
   void add_match(const Partition& partition, MatchReader& reader, const data::Value& key);
   void add_unmatched(const Row& row) { add_row(row, false); }
   [[nodiscard]] std::size_t size() const { return is_matched_.size(); }
+  /// Of the rows from the `first` on.
+  [[nodiscard]] std::span<const std::uint64_t> roots(std::size_t first) const {
+    return {keys_.root.data() + first, size() - first};
+  }
   /// Call before the store ends its batch.
   void emit(catalog::OperatorContext& context, catalog::Emitter& out);
 

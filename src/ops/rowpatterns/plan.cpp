@@ -4,9 +4,10 @@
 
 namespace varpulis::ops::rowpatterns {
 
-Plan::Plan(catalog::BoundRowPattern of)
+Plan::Plan(catalog::BoundRowPattern of, catalog::RowPatternObserver* observed_by)
     : bound(std::move(of)),
       clause(*bound.clause),
+      observer(observed_by),
       field_of(bound.expressions.size(), none),
       readings_of(bound.expressions.size()),
       set_of(clause.readings.size(), none),
@@ -29,8 +30,9 @@ Plan::Plan(catalog::BoundRowPattern of)
   measured.assign(readings.begin(), readings.end());
   measures_look_ahead =
       std::ranges::any_of(measured, [&](std::uint32_t i) { return clause.readings[i].physical_offset > 0; });
-  ignores_idle_rows = history == 0 && clause.tie_breakers.empty() && !clause.program.matches_empty &&
-                      !clause.program.has_start_anchor && clause.rows != rowpattern::RowsPerMatch::all_with_unmatched;
+  ignores_idle_rows = observer == nullptr && history == 0 && clause.tie_breakers.empty() &&
+                      !clause.program.matches_empty && !clause.program.has_start_anchor &&
+                      clause.rows != rowpattern::RowsPerMatch::all_with_unmatched;
 }
 
 /// `current`: the variables to which the current row may be mapped.

@@ -3,6 +3,7 @@
 #include <map>
 
 #include "catalog/row_pattern.h"
+#include "catalog/row_pattern_observer.h"
 #include "rowpattern/search.h"
 
 namespace varpulis::ops::rowpatterns {
@@ -16,14 +17,17 @@ class Plan {
  public:
   static constexpr std::uint32_t none = UINT32_MAX;
 
-  explicit Plan(catalog::BoundRowPattern of);
+  explicit Plan(catalog::BoundRowPattern of, catalog::RowPatternObserver* observed_by = nullptr);
 
   [[nodiscard]] bool has_all_rows() const { return clause.rows != rowpattern::RowsPerMatch::one; }
-  [[nodiscard]] bool keeps_events() const { return has_all_rows() || bound.description->records_matches; }
+  [[nodiscard]] bool keeps_events() const {
+    return has_all_rows() || observer != nullptr || bound.description->records_matches;
+  }
   [[nodiscard]] bool has_deadlines() const { return clause.within || !clause.tie_breakers.empty(); }
 
   catalog::BoundRowPattern bound;
   const rowpattern::Clause& clause;
+  catalog::RowPatternObserver* observer;                // null: there is none
   std::vector<catalog::ExpressionPtr> stored;           // the row expressions whose values are stored, each once
   std::vector<std::uint32_t> field_of;                  // by row expression: its index in `stored`, or none
   std::vector<std::vector<std::uint32_t>> readings_of;  // by formula

@@ -2,6 +2,7 @@
 
 #include "catalog/timed_operator.h"
 #include "data/compare.h"
+#include "ops/rowpatterns/attempt_tracer.h"
 #include "ops/rowpatterns/match_rows.h"
 #include "ops/rows/saturated_time.h"
 #include "ops/rows/time_merge.h"
@@ -24,7 +25,8 @@ class Recognizer final : public catalog::TimedOperator {
         store_(*plan_),
         table_(*plan_, store_),
         reader_(*plan_, store_, occasion_),
-        results_(*plan_, store_, occasion_, roots) {}
+        results_(*plan_, store_, occasion_, roots),
+        tracer_(plan_->observer == nullptr ? nullptr : std::make_unique<AttemptTracer>(*plan_, store_, occasion_)) {}
 
   void advance(catalog::TimeSteps steps, const data::Rows& rows, Context& context, catalog::Emitter& out) override {
     if (!plan_->has_deadlines()) return Operator::advance(steps, rows, context, out);
@@ -49,6 +51,7 @@ class Recognizer final : public catalog::TimedOperator {
     rows_ = &rows;
     occasion_ = {.context = &context};
     reader_.begin_batch();
+    if (tracer_) tracer_->begin_batch();
     if (!rows.empty()) ids_ = table_.find_or_add(store_.begin_batch(rows, context), rows.size());
   }
 
@@ -79,6 +82,7 @@ class Recognizer final : public catalog::TimedOperator {
   void end_batch(const data::Rows& rows, Context& context, catalog::Emitter& out) override {
     if (!late_.empty()) context.effects.late(rows.where(std::exchange(late_, {})));
     results_.emit(context, out);
+    traced_results_ = 0;
     table_.end_batch();
   }
 
@@ -187,10 +191,13 @@ class Recognizer final : public catalog::TimedOperator {
     search_.expose_rows(partition);
   }
 
-  Outcome search(Partition& partition, std::int64_t closed) {
+  [[nodiscard]] rowpattern::Horizon horizon_of(const Partition& partition, std::int64_t closed) const {
     const std::int64_t deadline = clause_.within ? later_by(partition.start_time(), *clause_.within) : INT64_MAX;
-    const rowpattern::Horizon horizon{.deadline = deadline,
-                                      .is_complete = deadline <= closed || deadline < partition.rows.back().time};
+    return {.deadline = deadline, .is_complete = deadline <= closed || deadline < partition.rows.back().time};
+  }
+
+  Outcome search(Partition& partition, std::int64_t closed) {
+    const rowpattern::Horizon horizon = horizon_of(partition, closed);
     reader_.enter(partition, horizon);
     return search_.run(partition, horizon, reader_);
   }
@@ -201,9 +208,19 @@ class Recognizer final : public catalog::TimedOperator {
       const Outcome outcome = search(partition, closed);
       if (outcome == Outcome::waiting || (outcome == Outcome::matched && !reader_.select_match())) return;
       const std::uint32_t next = outcome == Outcome::matched ? accept(partition, id) : pass_over(partition, outcome);
+      if (tracer_) [[unlikely]]
+        trace(partition, outcome, next, closed);
       search_.move_start(partition, next, outcome);
       erase_rows_before(partition, next - std::min(next, plan_->history));
     }
+  }
+
+  [[gnu::noinline]] void trace(const Partition& partition, Outcome outcome, std::uint32_t next, std::int64_t closed) {
+    using End = catalog::RowAttempt::End;
+    const std::span<const std::uint64_t> outputs = results_.roots(std::exchange(traced_results_, results_.size()));
+    if (outcome == Outcome::matched) return tracer_->matched(partition, next, outputs);
+    const bool has_expired = clause_.within && closed != INT64_MAX;
+    tracer_->failed(partition, horizon_of(partition, closed), has_expired ? End::within : End::input_ended, outputs);
   }
 
   /// Returns the next start row, as pass_over() does.
@@ -279,12 +296,14 @@ class Recognizer final : public catalog::TimedOperator {
   PartitionTable table_;
   MatchReader reader_;
   MatchRows results_;
+  std::unique_ptr<AttemptTracer> tracer_;  // null without an observer
   state::ClosedEnds closed_;
   std::int64_t stream_time_ = INT64_MIN;
   // Of the current batch:
   const data::Rows* rows_ = nullptr;
   data::Buffer<std::uint32_t> ids_;
   data::Bitmap late_;  // empty: no row is late
+  std::size_t traced_results_ = 0;
 };
 
 }  // namespace

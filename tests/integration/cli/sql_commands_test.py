@@ -40,8 +40,14 @@ class Commands(Program):
             assert_names(self.output(f"run {program} t.csv -o timeline"), "DOWN", "529")
             self.output(f"run {program} t.csv --html page.html --report report.html")
             self.assertTrue("DOWN" in self.read("report.html"))
-            for part in ("529", "DOWN", "match_count", "does not support rules that use SQL"):
+            for part in ("529", "DOWN", "match_count"):
                 self.assertTrue(part in self.read("page.html"), part)
+
+    def test_near_misses(self) -> None:
+        self.path("dips.sql", DIPS.replace("DOWN+", "DOWN{3}"))
+        self.output("run dips.sql t.csv --html page.html")
+        for part in ("2 rows as DOWN", "643 is 626 above 17", "DOWN{2}"):
+            self.assertTrue(part in self.read("page.html"), part)
 
     def test_rows_without_events_are_no_timelines(self) -> None:
         for rows in ("ONE ROW PER MATCH PATTERN (A*)", "ALL ROWS PER MATCH WITH UNMATCHED ROWS PATTERN (A+)"):
@@ -64,10 +70,13 @@ class Commands(Program):
         self.assertEqual([each["fixes"] for each in found if each["file"] == "dips.sql"], [[]])
 
     def test_commands_that_need_vpl_reject_sql(self) -> None:
-        for command in ("fmt dips.sql", "fmt --check dips.sql", "parse dips.sql", "gen --program dips.sql --count 1",
-                        "whynot dips.sql --rule Dips --events t.csv", "whynot main.vpl --rule Deep --events t.csv"):
+        for command in ("fmt dips.sql", "fmt --check dips.sql", "parse dips.sql", "gen --program dips.sql --count 1"):
             assert_names(self.output(command, 1), "SQL", "Hint")
         self.assertEqual(self.read("dips.sql"), DIPS)
+
+    def test_whynot(self) -> None:
+        assert_names(self.output("whynot dips.sql --rule Dips --events t.csv"), "Match", "events 0, 1, 2, 3")
+        assert_names(self.output("whynot main.vpl --rule Deep --events t.csv"), "emitted by Deep")
         self.path("main.vpl", IMPORTER + "stream Dear = Tick .where(price > 800) .emit()\n")
         self.assertIn("731", self.output("whynot main.vpl --rule Dear --events t.csv"))
 
@@ -137,7 +146,7 @@ class Commands(Program):
     def test_interactive(self) -> None:
         lines = ["SELECT * FROM Tick", ":load dips.sql", "stream S = Tick .emit()", "", ":file t.csv", ":timeline", ":why Dips", ":save saved"]
         found, _ = self.start("interactive").process.communicate("\n".join(lines) + "\n", timeout=60)
-        for part in ("SQL cannot be typed", "SQL cannot be edited", "bottom", "529", "does not support SQL"):
+        for part in ("SQL cannot be typed", "SQL cannot be edited", "bottom", "529", "Dips did match"):
             self.assertIn(part, found)
         self.assertEqual(self.read("saved.sql"), DIPS)
 
@@ -150,7 +159,7 @@ class Commands(Program):
         self.assertIn("E270", call("validate_vpl", source="SELECT 1 + FROM t"))
         self.assertIn("match_recognize", call("explain", path="main.vpl"))
         self.assertIn("1 passed", call("test", scenario=f"--- program\n{CHEAP}{EVENTS}"))
-        self.assertIn("does not support SQL", call("whynot", source=DIPS, stream="Dips", events_file="t.csv"))
+        self.assertIn("643 is 626 above 17", call("whynot", source=DIPS.replace("DOWN+", "DOWN{3}"), stream="Dips", events_file="t.csv"))
 
     def test_language_server(self) -> None:
         editor = Editor(self)

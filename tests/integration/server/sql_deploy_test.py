@@ -87,9 +87,11 @@ class Deploy(Program):
     def test_sandbox(self) -> None:
         body = {"source": DIPS, "events": CSV, "format": "csv"}
         self.assertEqual([each["fields"] for each in self.api.call("POST", "/api/v1/sandbox/run", body).json["results"]], [DIP])
-        response = self.api.call("POST", "/api/v1/sandbox/whynot", body | {"rule": "Dips"})
-        self.assertEqual(response.status, 400)
-        self.assertIn("does not support SQL", str(response.json))
+        response = self.api.call("POST", "/api/v1/sandbox/whynot", body | {"rule": "Dips", "source": DIPS.replace("DOWN+", "DOWN{3}")})
+        self.assertEqual(response.json["answer"]["nearest_miss"]["reasons"][0]["condition"], "price < PREV(price)")
+        varied = {"source": "SET n = 1;\n" + DIPS.replace("DOWN+", "DOWN{$n}"), "vary": ["n=2,3"], "incidents": "start,end\n2026-03-02T09:00:00Z,2026-03-02T09:05:00Z\n"}
+        combinations = self.api.call("POST", "/api/v1/sandbox/backtest", body | varied).json["combinations"]
+        self.assertEqual({each["values"]["n"]: each["later"]["alerts"] for each in combinations}, {2: 1, 3: 0})
 
 
 if __name__ == "__main__":
