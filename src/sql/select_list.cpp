@@ -186,7 +186,7 @@ Expression with_aliases_expanded(Expression condition, const Query& query, const
 vpl::Expression sort_value(const Expression& key, Resolver& resolver, Diagnostics& diagnostics) {
   Term term = translate_term(key, resolver, diagnostics);
   if (term.type == Type::time_column) term = translate_term(key, resolver, diagnostics, Type::timestamp);
-  return with_explicit_null(std::move(term));
+  return with_explicit_null(as_sort_key(std::move(term)));
 }
 
 std::vector<vpl::Argument> sort_arguments(std::span<const SortKey> keys, Resolver& resolver, Diagnostics& diagnostics) {

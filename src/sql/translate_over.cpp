@@ -196,7 +196,7 @@ class OverTranslation {
     const Type type = chain_.rows().lineage(key).type;
     const bool only_numbers =
         std::ranges::all_of(frame.calls, [](const Expression& call) { return call.text == "ROW_NUMBER"; });
-    const bool may_be_value = only_numbers || type == Type::number || type == Type::string;
+    const bool may_be_value = only_numbers || type.kind == Type::Kind::number || type.kind == Type::Kind::string;
     return chain_.can_use_time(key) && (!chain_.input_ends() || !may_be_value);
   }
 
