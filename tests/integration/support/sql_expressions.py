@@ -30,7 +30,7 @@ FORMS = {
           "$S SIMILAR TO '(a|A)_%' => {0} SIMILAR TO '(a|A)..*'", "$S NOT RLIKE 'b.' => NOT REGEXP_MATCHES({0}, 'b.')"],
     "I": ["$I + $I", "$I - $I", "$I * $I", "-$I", "$I / NULLIF($I, 0) => {0} // NULLIF({1}, 0)", "$I % NULLIF($I, 0)", "ABS($I)",
           "CASE WHEN @j <> 0 THEN $I % @j END", "SIGN($I) => SIGN({0})::BIGINT", "LENGTH($S)", "POSITION($S IN $S)", "ROUND($I, -1)",
-          "CAST($F AS BIGINT) => ROUND({0})::BIGINT", "TRY_CAST($S AS BIGINT) => TRY_CAST(REPLACE({0}, '.', 'x') AS BIGINT)", "DAY_OF_WEEK($T) => ISODOW({0})",
+          "CAST($F AS BIGINT) => ROUND({0})::BIGINT", "TRY_CAST($S AS BIGINT) => TRY_CAST(REPLACE({0}, '.', '!') AS BIGINT)", "DAY_OF_WEEK($T) => ISODOW({0})",
           *(f"EXTRACT({part} FROM $T)" for part in ("YEAR", "QUARTER", "MONTH", "WEEK", "DAY", "DOY", "HOUR", "MINUTE")),
           *(f"DATE_DIFF('{unit}', $T, $T) => DATE_SUB('{unit}', {{0}}, {{1}})" for unit in ("hour", "day", "month")),
           *(f"DATETIME_DIFF($T, $T, {unit}) => DATE_DIFF('{unit}', {{1}}, {{0}})" for unit in ("HOUR", "DAY", "MONTH", "QUARTER", "YEAR")),
