@@ -13,11 +13,7 @@ bool can_retract(const Query& query, const Query& results) {
   bool can = true;
   const auto check = [&](const Expression& root) {
     walk(root, [&](const Expression& each) {
-      const bool is_distinct_sum = each.is_distinct && is_among(each.text, {"SUM", "AVG"});
-      can = can && !is_distinct_sum &&
-            (!is_aggregate(each) ||
-             is_among(each.text, {"COUNT", "COUNT_IF", "SUM", "AVG", "MIN", "MAX", "BOOL_AND", "BOOL_OR", "EVERY",
-                                  "STDDEV", "STDDEV_SAMP", "VARIANCE", "VAR_SAMP", "MEDIAN"}));
+      can = can && !is_among(each.kind == Expression::Kind::call ? each.text : "", {"FIRST_VALUE", "LAST_VALUE", "ANY_VALUE", "ARBITRARY", "ARRAY_AGG", "LISTAGG", "STRING_AGG"});
       return true;
     });
   };

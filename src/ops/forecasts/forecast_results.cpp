@@ -21,7 +21,7 @@ Value real(double value) { return Value::real(value); }
 Value integer(std::int64_t value) { return Value::integer(value); }
 
 /// In their order in the event.
-constexpr std::array fields{
+constexpr std::array forecast_fields{
     Field{"forecast_probability", [](const Forecast& f, std::size_t) { return real(f.probability); }},
     Field{"forecast_time", [](const Forecast& f, std::size_t) { return integer(f.waiting_time); }},
     Field{"forecast_state", [](const Forecast& f, std::size_t states) { return Value::text(fmt::format("state_{}_of_{}", f.place + 1, states)); }},
@@ -44,7 +44,7 @@ data::ColumnPtr ForecastResults::build(std::size_t field) const {
   // Before the first step, behind each, and the last of these is completion.
   const std::size_t states = plan_.description->steps.size() + 1;
   data::ColumnBuilder builder;
-  for (std::size_t i = 0; i < forecasts_.size(); ++i) builder.value(i, fields[field].value(forecasts_[i], states));
+  for (std::size_t i = 0; i < forecasts_.size(); ++i) builder.value(i, forecast_fields[field].value(forecasts_[i], states));
   return builder.finish(forecasts_.size());
 }
 
@@ -62,8 +62,8 @@ data::Rows ForecastResults::take(data::Rows runs, const data::Rows& rows) {
   std::vector<std::uint32_t> place_of_run(from.columns.size(), none);
   const std::size_t stream = from.schema->find("stream");
   if (stream != data::Schema::npos) place_of_run[stream] = add("stream", from.columns[stream]);
-  for (std::size_t field = 0; field < fields.size(); ++field) {
-    if (plan_.shows(fields[field].name)) add(fields[field].name, build(field));
+  for (std::size_t field = 0; field < forecast_fields.size(); ++field) {
+    if (plan_.shows(forecast_fields[field].name)) add(forecast_fields[field].name, build(field));
   }
   const auto own = static_cast<std::uint32_t>(names.size());
   for (std::size_t c = 0; c < from.columns.size(); ++c) {

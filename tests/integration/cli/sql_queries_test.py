@@ -116,7 +116,7 @@ class SqlQueries(Program):
                         self.assertIn(part, said)
 
     def test_each_statement_reports_its_syntax_error(self):
-        self.assertEqual(self.errors("SELECT FROM t; SELECT a FROM t; DROP VIEW v").count("error: ["), 2)
+        self.assertEqual(self.errors("SELECT FROM t; SELECT a FROM t; ALTER VIEW v").count("error: ["), 2)
 
     def test_oversized_queries_are_rejected(self):
         many = 50_000
