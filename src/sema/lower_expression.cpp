@@ -319,7 +319,8 @@ class Lowering {
     const bool is_earlier = scope_.earlier_aliases->contains(text);
     // `window_start` and `window_end`, which are no fields but known behind a window.
     const bool is_of_window = scope_.shape != nullptr && std::ranges::find(scope_.shape->open_prefixes, text) != scope_.shape->open_prefixes.end();
-    if (!is_earlier && !is_global && !is_of_window) {
+    // SQL has checked its names, and CUMULATE has the bounds without a `.window`.
+    if (!is_earlier && !is_global && !is_of_window && !analysis_.binds_sql) {
       Diagnostic& found = analysis_.error(code::bare_field_in_aggregate, at_,
                                           fmt::format("field `{}` is used outside an aggregate function", text));
       found.label = "has one value per event";
