@@ -261,7 +261,7 @@ const std::vector<McpTool>& mcp_program_tools() {
                      events_file_argument,
                      {.name = "where",
                       .type = "string",
-                      .summary = "VPL condition that selects the events to investigate, such as user == \"u42\""},
+                      .summary = "Condition that selects the events to investigate, such as user == \"u42\""},
                      {.name = "around",
                       .type = "string",
                       .summary = "Time to investigate, such as 2026-03-02T10:02:00Z or 10:02, or a duration "

@@ -145,7 +145,7 @@ class ConstantExpansion {
         return is_symbol(token, {"=", "<>", "<", "<=", ">", ">=", "+", "*", "/", "%", "-", "||", ","}) ||
                (token.kind == Token::Kind::word && is_among(token.text, {"BETWEEN", "AND", "LIKE"}));
       };
-      if (is_symbol(tokens[i - 1], {"."}) || is_symbol(tokens[i + 1], {".", "("})) continue;
+      if (is_symbol(tokens[i - 1], {".", "$"}) || is_symbol(tokens[i + 1], {".", "("})) continue;
       if (!is_operator(tokens[i - 1]) && !is_operator(tokens[i + 1])) continue;
       const std::string& name = result_.constants[found->second].name.text;
       in_.fail(code::invalid, tokens[i].at,

@@ -156,13 +156,13 @@ class QueryChanges {
     const data::Value& value = is_mirrored ? reason.right : reason.left;
     if (!value.is_number() && value.kind() != data::Kind::duration) return std::nullopt;
     const std::string literal = value.is_number() ? data::display(value) : sql::interval_literal(value.as_duration());
-    const std::string tested = text_.quote(conjunct->operands[is_mirrored ? 1 : 0]->at);
+    const std::string tested = text_.quote_value(conjunct->operands[is_mirrored ? 1 : 0]->at);
     if (is_between) {
       const bool is_low = data::order(reason.left, reason.right) == std::partial_ordering::less;
-      return Edit{
-          .at = conjunct->whole->at,
-          .text = fmt::format("{} BETWEEN {} AND {}", tested, is_low ? literal : text_.quote(conjunct->operands[1]->at),
-                              is_low ? text_.quote(conjunct->operands[2]->at) : literal)};
+      return Edit{.at = conjunct->whole->at,
+                  .text = fmt::format("{} BETWEEN {} AND {}", tested,
+                                      is_low ? literal : text_.quote_value(conjunct->operands[1]->at),
+                                      is_low ? text_.quote_value(conjunct->operands[2]->at) : literal)};
     }
     if (!is_mirrored && !sema::is_sql_constant(*conjunct->operands.back())) return std::nullopt;
     const bool is_minimum = conjunct->comparison.starts_with('>') != is_mirrored;
@@ -174,7 +174,7 @@ class QueryChanges {
     for (const Reason& reason : reasons) {
       if (!reason.at || !tried_.insert(*reason.at).second) continue;
       if (const std::optional<Edit> edit = threshold_edit(reason)) {
-        const std::string text = fmt::format("`{}` instead of `{}`", edit->text, reason.text);
+        const std::string text = fmt::format("`{}` instead of `{}`", edit->text, text_.quote(edit->at));
         VARPULIS_TRY(const bool is_enough, try_edit({.at = edit->at, .text = " " + edit->text + " "}, kind, text,
                                                     reason.distance.value_or(0)));
         if (is_enough) continue;

@@ -19,14 +19,23 @@ bool is_named(std::string_view column, std::string_view field) {
   return data::equal_in_any_case(column, field);
 }
 
-/// The time that a result covers: its window, if it has the bounds.
-std::pair<EventTime, EventTime> period_of(const data::Rows& rows, std::size_t i) {
-  const auto bound = [&](std::string_view name) {
+/// The time that a result covers. Unless the query reads the bounds of its window, that of all windows at its time.
+std::pair<EventTime, EventTime> period_of(const data::Rows& rows, std::size_t i,
+                                          const catalog::AlignedWindows* windows) {
+  std::int64_t from = rows.time(i).ns, end = from + 1;
+  if (windows != nullptr && windows->grid.zone == nullptr && !windows->grid.in_months) {
+    const catalog::WindowGrid& grid = windows->grid;
+    const std::int64_t latest = from - ((from - grid.origin_ns) % grid.slide + grid.slide) % grid.slide;
+    from = std::min(latest, latest + grid.slide - grid.size);
+    end = latest + grid.size;
+  }
+  const auto bound = [&](std::string_view name, std::int64_t otherwise) {
     const data::Column* const column = rows.batch->find(name);
     const data::Value value = column == nullptr ? data::Value() : column->value(rows.row(i));
-    return value.kind() == data::Kind::timestamp ? value.as_time() : rows.time(i);
+    return value.kind() == data::Kind::timestamp ? value.as_time().ns : otherwise;
   };
-  return {std::min(bound("window_start"), rows.time(i)), std::max(EventTime{bound("window_end").ns - 1}, rows.time(i))};
+  return {std::min(EventTime{bound("window_start", from)}, rows.time(i)),
+          std::max(EventTime{bound("window_end", end) - 1}, rows.time(i))};
 }
 
 }  // namespace
@@ -89,7 +98,8 @@ void QueryInspection::match(const catalog::MatchRecord& record) {
 
 /// Follows the results for which the condition holds under the names that the query gives their columns. Returns the
 /// columns that they lack.
-std::set<std::string> QueryInspection::follow_results(std::string_view stream, const data::Rows& rows) {
+std::set<std::string> QueryInspection::follow_results(std::string_view stream, const catalog::OperatorSpec& of,
+                                                      const data::Rows& rows) {
   std::set<std::string> lacking;
   if (rows.empty() || rows.keys->root.empty()) return lacking;
   auto batch = std::make_shared<data::Batch>(*rows.batch);
@@ -116,7 +126,7 @@ std::set<std::string> QueryInspection::follow_results(std::string_view stream, c
     if (!is_made(rows.root(i))) continue;
     if (!patterns_.empty()) positions_.try_emplace(rows.root(i), position_of(rows, i));
     if (!holds) holds = setting_.fitting(named, evaluation);
-    const auto [from, to] = period_of(rows, i);
+    const auto [from, to] = period_of(rows, i, of.aligned_windows());
     if ((*holds)[i] && setting_.overlaps(from, to)) inspection_.follow(rows.root(i));
   }
   return lacking;
@@ -129,7 +139,7 @@ void QueryInspection::rows_passed(std::string_view stream, std::size_t op, const
   const plan::Stage& stage = *found->second;
   const catalog::OperatorSpec& spec = *stage.operators[op].spec;
   inspection_.rows_passed(stream, op, in, out);
-  const std::set<std::string> lacking = follow_results(stream, out);
+  const std::set<std::string> lacking = follow_results(stream, spec, out);
   if (lets_through(spec)) return note_stopped_matches(stage, op, in, out);
   if (spec.pattern()) return;
   Flow& flow = flows_[{stage.rank, op}];
@@ -197,7 +207,7 @@ void QueryInspection::add_flows(Answer& answer) const {
                               .depth = depth_of(*plan_, stage, place.second)});
     }
     if (flow.consumed == 0 || emitted_) continue;
-    if (by.name != "window" && by.name != "aggregate") {
+    if (!sql::is_among(by.name, {"window", "aggregate", "sql.group"})) {
       answer.notes.push_back(fmt::format("whynot does not analyze which rows `{}` of {} combines; it produced {}",
                                          label, stream, counted(flow.produced, "row")));
     }
@@ -214,6 +224,9 @@ void QueryInspection::conclude(Answer& answer) {
   inspection_.conclude(answer);
   answer.came_out = emitted_count_;
   add_flows(answer);
+  const auto looks_up = [](const auto& each) { return !each.second->tables.empty(); };
+  if (!emitted_ && std::ranges::any_of(stages_, looks_up))
+    answer.notes.push_back(fmt::format("whynot does not analyze the rows of the tables that {} looks up", rule_.name));
   const Pattern* const pattern = described();
   if (pattern == nullptr) return;
   pattern->attempts->conclude(answer);

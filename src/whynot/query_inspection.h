@@ -59,7 +59,8 @@ class QueryInspection final : public Spectator, private RowLineage {
   void add_unmatched(std::uint64_t output) override { unmatched_.insert(output); }
 
   void observe(plan::Stage& stage);
-  std::set<std::string> follow_results(std::string_view stream, const data::Rows& rows);
+  std::set<std::string> follow_results(std::string_view stream, const catalog::OperatorSpec& of,
+                                       const data::Rows& rows);
   void note_stopped_matches(const plan::Stage& stage, std::size_t op, const data::Rows& in, const data::Rows& out);
   void add_flows(Answer& answer) const;
 

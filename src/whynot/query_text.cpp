@@ -21,6 +21,12 @@ bool is_generated_column(std::string_view name) {
   return name.empty() || static_cast<unsigned char>(name.front()) < ' ' || name.front() == '#' || name == "_partition";
 }
 
+/// Their names end with a number, unlike the options of the operator.
+bool is_aggregate_column(std::string_view op, std::string_view name) {
+  return op == "aggregate" ||
+         (sql::is_among(op, {"sql.group", "sql.over"}) && name.back() >= '0' && name.back() <= '9');
+}
+
 }  // namespace
 
 QueryText::QueryText(const engine::Compilation& program) : program_(program) {
@@ -45,7 +51,7 @@ void QueryText::add_call(const std::string& stream, const vpl::Call& call) {
   for (const vpl::Argument& argument : call.arguments) {
     if (!argument.value) continue;
     add_conjuncts(*argument.value);
-    if (call.name.text == "aggregate" && argument.name)
+    if (argument.name && is_aggregate_column(call.name.text, argument.name->text))
       columns_[{written_name(stream), argument.name->text}] = argument.at == call.at ? "COUNT(*)" : quote(argument.at);
   }
 }
@@ -81,6 +87,17 @@ std::string QueryText::quote(SourceSpan at) const {
   return text;
 }
 
+std::string QueryText::quote_value(SourceSpan at) const {
+  const std::span<const sql::Token> before = tokens({.file = at.file, .begin = 0, .end = at.begin});
+  const std::span<const sql::Token> after = tokens({.file = at.file, .begin = at.end, .end = UINT32_MAX});
+  const bool is_argument =
+      before.size() > 1 && before.back().text == "(" && !after.empty() && sql::is_among(after.front().text, {")", ","});
+  if (!is_argument || !sql::is_among(before[before.size() - 2].text, {"PREV", "NEXT", "FIRST", "LAST"}))
+    return quote(at);
+  const auto closing = std::ranges::find(after, ")", &sql::Token::text);
+  return closing == after.end() ? quote(at) : quote_value(cover(before[before.size() - 2].at, closing->at));
+}
+
 /// Empty: there is none.
 std::string QueryText::keyword_before(SourceSpan at) const {
   const std::span<const sql::Token> before = tokens({.file = at.file, .begin = 0, .end = at.begin});
@@ -94,6 +111,9 @@ std::string QueryText::label(const catalog::BoundOperator& op) const {
   if (name == "match_recognize") return "MATCH_RECOGNIZE";
   if (name == "sort") return "ORDER BY with LIMIT";
   if (name == "limit") return "LIMIT";
+  if (name == "group") return "GROUP BY";
+  if (name == "on" || name == "join") return "JOIN";
+  if (name == "distinct" && sql::ascii_upper(text).starts_with("SELECT")) return "DISTINCT";
   if (name == "reorder") return fmt::format("the order by {}", text);
   if (sql::is_among(keyword, {"WHERE", "HAVING", "QUALIFY", "ON"})) return fmt::format("{} {}", keyword, text);
   return text;
@@ -118,13 +138,13 @@ std::string QueryText::column_name(std::string_view stream, const std::string& c
 
 void QueryText::reword(Reason& reason) const {
   if (!reason.at || !is_sql(*reason.at)) return;
-  reason.text = quote(*reason.at);
+  reason.text = quote_value(*reason.at);
   reason.as_found.clear();
   const sema::SqlConjunct* const conjunct = conjunct_of(reason);
   if (conjunct == nullptr || conjunct->operands.empty() || reason.found.starts_with("no value")) return;
   const std::string left = sql_value_text(reason.left), right = sql_value_text(reason.right);
   const auto tell = [&](const vpl::Expression* operand, std::string_view value) {
-    reason.found = fmt::format("{} is {}", quote(operand->at), value);
+    reason.found = fmt::format("{} is {}", quote_value(operand->at), value);
   };
   if (conjunct->comparison.empty() || reason.left.is_absent()) {
     tell(conjunct->operands.front(), left);

@@ -27,6 +27,8 @@ class QueryText {
   [[nodiscard]] std::span<const sql::Token> tokens(SourceSpan at) const;
   /// The text of a span of SQL, on one line and without comments.
   [[nodiscard]] std::string quote(SourceSpan at) const;
+  /// The same for a translated expression, whose span lacks an enclosing PREV, NEXT, FIRST or LAST.
+  [[nodiscard]] std::string quote_value(SourceSpan at) const;
   /// `WHERE price > 100`; for an operator of VPL, its description.
   [[nodiscard]] std::string label(const catalog::BoundOperator& op) const;
   [[nodiscard]] sql::MatchRecognize syntax_of(const catalog::BoundOperator& row_pattern) const;

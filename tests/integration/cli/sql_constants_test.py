@@ -87,7 +87,7 @@ class Constants(Program):
                               ("DECLARE top INT64; SELECT $top FROM R", "DEFAULT"),
                               ("DECLARE top INT64 DEFAULT 1.5; SELECT $top FROM R", "type INT64"),
                               ("DECLARE top DEFAULT 1; SELECT v FROM R WHERE v > top", "write `$top`"),
-                              ("SET n = 'x'; SELECT v FROM R LIMIT $n", "q.sql:1:36"),
+                              ("SET n = 'x'; SELECT v FROM R LIMIT $n", "1:36", "row count"),
                               (f"SET s = '{'x' * 100_000}'; SELECT v FROM R WHERE m IN ({'$s, ' * 30} '')", "E274")):
             assert_names(self.error(query), *parts)
 

@@ -96,6 +96,10 @@ class WhyNot(Program):
         other = self.why(pattern(RISING), "--where", "pump = 'p2'")
         self.assertEqual([reasons(each)[0][1] for each in other["not_opened"]], ["3 is 6 below 9", "PREV(bar) is NULL"])
 
+    def test_a_threshold_keeps_its_navigation(self) -> None:
+        answer = self.why(pattern("PATTERN (A B) DEFINE B AS PREV(FIRST(A.bar), 1) > 10"), "--where", "pump = 'p1'")
+        self.assertEqual(changes(answer), ["`PREV(FIRST(A.bar), 1) >= 6` instead of `PREV(FIRST(A.bar), 1) > 10`"])
+
     def test_define_reads_the_match(self) -> None:
         answer = self.why(pattern("PATTERN (a b+ c) DEFINE a AS bar = 4, b AS bar > 5, c AS c.bar < 1 AND SUM(b.bar) + a.bar > 20"))
         self.assertEqual(positions(answer["runs"][0]), [0, 2, 3])
@@ -169,7 +173,7 @@ class WhyNot(Program):
     def test_long_failed_attempts_take_linear_time(self) -> None:
         self.events((i, "p1", 1) for i in range(20_000))
         self.path("q.sql", pattern("PATTERN (A B* C) DEFINE C AS bar > 1"))
-        assert_names(self.text("q.sql", "Query"), "19,999 rows as B", "too many attempts")
+        assert_names(self.text("q.sql", "Query"), "19999 rows as B", "too many attempts")
 
 
 if __name__ == "__main__":
