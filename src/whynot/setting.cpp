@@ -5,7 +5,11 @@
 namespace varpulis::whynot {
 
 engine::Compilation compile(const Case& of, const engine::Compilation* original, const std::vector<Edit>& edits) {
-  engine::CompileOptions options{.purpose = sema::Purpose::simulate, .outside = of.outside, .records_matches = true, .explains = true};
+  engine::CompileOptions options{.purpose = sema::Purpose::simulate,
+                                 .input_ends = of.input_ends,
+                                 .outside = of.outside,
+                                 .records_matches = true,
+                                 .explains = true};
   options.read_file = of.read_file;
   return original == nullptr ? engine::compile(of.name, of.text, of.catalog, options)
                              : engine::compile_edited(of.name, of.text, of.catalog, options, *original, edits);
