@@ -1,5 +1,7 @@
 #include "whynot/row_attempts.h"
 
+#include <limits>
+
 #include "base/digits.h"
 #include "whynot/distance.h"
 #include "whynot/wording.h"
@@ -126,6 +128,8 @@ void RowAttempts::add_refusals(Run& run, const Attempt& attempt, Details& detail
     insert_ranked(run.refusals, std::move(own), std::less(), rank);
     ++run.refused;
   }
+  // A failure without a distance, as with NULL, ranks after those that have one.
+  if (run.gap.unmeasured > 0) run.gap.distance = std::numeric_limits<double>::max();
   if (attempt.end != Attempt::End::within || !run.ended_by || !syntax_.within || run.nearest) return;
   const auto elapsed = static_cast<std::uint64_t>(run.ended_by->time.ns - attempt.rows.front().time.ns);
   const auto limit = static_cast<std::uint64_t>(syntax_.within->amount);

@@ -87,6 +87,20 @@ class WhyNot(Program):
             answer = self.why(f"SELECT * FROM gauge {rest}", "--where", "pump = 'p2'")
             self.assertEqual([("LIMIT" in each["operator"], each["events"]) for each in answer["stops"]], [(True, 2)])
 
+    def test_unions_and_values_of_other_rows(self) -> None:
+        for query, reason in (
+                ("SELECT bar FROM gauge WHERE bar > 10 UNION ALL SELECT bar FROM gauge WHERE bar < -5", ("bar > 10", "9 is 1 below 10")),
+                ("SELECT pump, COUNT(*) AS n FROM gauge GROUP BY pump HAVING COUNT(*) > 5", ("COUNT(*) > 5", "4 is 1 below 5")),
+                ("SELECT * FROM (SELECT bar - LAG(bar) OVER (PARTITION BY pump ORDER BY ts) AS rise FROM gauge) WHERE rise > 3", ("rise > 3", "2 is 1 below 3"))):
+            self.assertIn([reason], [reasons(each) for each in self.why(query)["stops"]], query)
+
+    def test_operators_that_are_only_counted(self) -> None:
+        self.assertEqual([each["events"] for each in self.why("SELECT DISTINCT pump FROM gauge", "--where", "bar = 7")["stops"]], [1])
+        ranked = "SELECT * FROM (SELECT *, ROW_NUMBER() OVER (PARTITION BY pump ORDER BY bar DESC) AS r FROM gauge) WHERE r <= 1"
+        self.assertEqual([each["events"] for each in self.why(ranked, "--where", "bar = 4")["stops"]], [1])
+        joined = "SELECT a.bar FROM gauge a JOIN gauge b ON a.pump = b.pump AND b.ts BETWEEN a.ts AND a.ts + INTERVAL '1' MINUTE WHERE a.bar + b.bar > 100"
+        self.assertIn("does not analyze", str(self.why(joined)["notes"]))
+
     def test_define_that_failed(self) -> None:
         answer = self.why("CREATE VIEW Climb AS " + pattern(RISING), rule="Climb")
         run = answer["runs"][0]
