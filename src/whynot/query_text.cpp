@@ -115,7 +115,7 @@ std::string QueryText::label(const catalog::BoundOperator& op) const {
   if (name == "on" || name == "join") return "JOIN";
   if (name == "distinct" && sql::ascii_upper(text).starts_with("SELECT")) return "DISTINCT";
   if (name == "reorder") return fmt::format("the order by {}", text);
-  if (sql::is_among(keyword, {"WHERE", "HAVING", "QUALIFY", "ON"})) return fmt::format("{} {}", keyword, text);
+  if (sql::is_among(keyword, {"WHERE", "HAVING", "QUALIFY", "ON", "OVER"})) return fmt::format("{} {}", keyword, text);
   return text;
 }
 
