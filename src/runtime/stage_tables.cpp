@@ -9,6 +9,8 @@
 
 namespace varpulis::runtime {
 
+constexpr std::string_view declared_table_suffix = "#rows";  // of the tables of CREATE TABLE; see sql/read_table.cpp
+
 static_assert(table::Instant::events_begin == due_sequence::of_event(0) &&
               table::Instant::events_end == due_sequence::of_exclusive_deadline(0));
 
@@ -91,6 +93,9 @@ table::Reading StageTables::reading_of(std::size_t table, const data::Rows& rows
       .point = point_of(rows, i),
       .is_by_time = stage_.settings.event_time || has_waited,
       .sees_own_changes = std::ranges::binary_search(stage_.upstream, runners_[table]->stage().rank)};
+  // FOR SYSTEM_TIME AS OF also sees the changes with the row's own timestamp that arrived after it.
+  if (stage_.settings.event_time && runners_[table]->stage().name.ends_with(declared_table_suffix))
+    reading.point.as_of.sequence = UINT64_MAX;
   if (const auto due = has_waited ? std::nullopt : overdue_since(table, rows, i)) {
     reading.is_by_time = true;
     reading.point.as_of = *due;

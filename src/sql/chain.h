@@ -80,6 +80,8 @@ class Chain {
   std::optional<std::int64_t> use_time(const Expression& time);
   /// Also makes it the order in which the next operator receives the rows.
   std::optional<std::int64_t> order_by_time(const Expression& time);
+  /// If `time` is a window bound, a following use_time() stamps the rows with the last instant of their window.
+  void stay_in_window(const Expression& time);
   /// Adds `ns` to the timestamps.
   void delay_by(std::int64_t ns, SourceSpan at);
   /// The current stream waits for the declared watermark, if there is one.

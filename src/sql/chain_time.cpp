@@ -27,7 +27,7 @@ bool Chain::can_use_time(const Expression& time) const {
 bool Chain::is_time_attribute(const Expression& time) const {
   const Column column = rows().lineage(time);
   const auto is_conventional = [](const TableColumn& origin) {
-    return origin.is_implied || origin.name.refers_to("timestamp") || origin.name.refers_to(arrival_column);
+    return origin.is_implied || is_among(ascii_upper(origin.name.text), {"TIMESTAMP", "TS", "EVENT_TIME", "ROWTIME", "PROCTIME"});
   };
   return can_use_time(time) &&
          (column.is_event_time || column.time_shift || std::ranges::all_of(column.origins, is_conventional));
@@ -57,6 +57,13 @@ std::optional<std::int64_t> Chain::use_time(const Expression& time) {
           : "name a column of the table, not a computed value, except for TO_TIMESTAMP(column) and "
             "TO_TIMESTAMP_LTZ(column, 3); `--time-format` sets how it is parsed");
   return std::nullopt;
+}
+
+void Chain::stay_in_window(const Expression& time) {
+  const Column* const bound = rows().column_name(time) == nullptr ? nullptr : rows().known_column(time);
+  if (bound == nullptr || !bound->window || !bound->window->is_inside || !bound->time_shift) return;
+  Column& column = flow.relation.columns[static_cast<std::size_t>(bound - flow.relation.columns.data())];
+  column.time_shift = *bound->time_shift - 1;
 }
 
 std::optional<std::int64_t> Chain::order_by_time(const Expression& time) {
@@ -108,9 +115,9 @@ void Chain::restamp(const Expression& time, const Column& column) {
     each.is_event_time = is_chosen && shift == 0;
     each.time_shift.reset();
     if (is_sibling && !each.is_event_time)
-      each.time_shift = std::max<std::int64_t>(0, each.window->to_end - column.window->to_end + shift);
+      each.time_shift = each.window->to_end - column.window->to_end + shift;
     else if (is_chosen && shift != 0) each.time_shift = shift;
-    if (each.window) each.window->tumble_size = 0;
+    if (each.window) each.window->leave();
     if (!is_sibling && !is_chosen) each.window.reset();
   }
 }
@@ -151,6 +158,7 @@ std::optional<vpl::Call> Chain::window_of(const Expression& key) {
   std::vector<vpl::Argument> arguments =
       nodes::list(duration_argument("size", std::max<std::int64_t>(window.tumble_size, 1), key.at));
   if (window.tumble_size == 0) {
+    stay_in_window(key);
     if (!order_by_time(key)) return std::nullopt;
   } else {
     if (flow.table_streams.empty()) start_stream();
@@ -182,7 +190,7 @@ void shift_times(Relation& relation, std::int64_t ns) {
   for (Column& column : relation.columns) {
     if (ns != 0 && (column.is_event_time || column.time_shift)) column.time_shift = column.time_shift.value_or(0) + ns;
     column.is_event_time = column.is_event_time && ns == 0;
-    if (column.window) column.window->tumble_size = 0;
+    if (column.window) column.window->leave();
   }
 }
 

@@ -49,6 +49,8 @@ class StreamJoin {
 
   /// `join` needs bounds that include 0. An inner join widens them and filters; an outer join delays one side.
   bool use_bounds(JoinCondition::TimeBounds& bounds) {
+    left_.stay_in_window(bounds.left);
+    right_.stay_in_window(bounds.right);
     const std::optional<std::int64_t> left_shift = left_.use_time(bounds.left),
                                       right_shift = right_.use_time(bounds.right);
     if (!left_shift || !right_shift) return false;

@@ -18,6 +18,13 @@ struct WindowRole {
   bool is_exact = true;     // `to_end` is exact
   /// In ns, while the timestamps of the rows lie in tumbling windows of this size and offset. Otherwise 0.
   std::int64_t tumble_size = 0, tumble_offset = 0;
+  bool is_inside = false;  // the timestamps of the rows are before the value plus Column::time_shift
+
+  /// The rows have new timestamps.
+  void leave() {
+    tumble_size = 0;
+    is_inside = false;
+  }
 };
 
 struct Column {

@@ -31,7 +31,11 @@ class GroupTranslation {
     if (window_.call != nullptr) return add_windows();
     chain_.filter(without_applied_limits(chain_, query_.where));
     if (const Expression* const key = chain_.window_key(window_.keys)) return regroup(*key);
-    if (!can_retract(query_, results_)) chain_.settle("this aggregate", at_);
+    if (!can_retract(query_, results_)) {
+      chain_.settle("this aggregate", at_);
+      chain_.use_watermark(at_);  // it depends on the order of the rows
+    }
+    chain_.flow.out_of_order.reset();
     if (chain_.flow.updates) add_table_aggregate();
     else add_running_aggregate();
     return true;
@@ -226,7 +230,7 @@ bool add_window_columns(Chain& chain, const WindowFunction& function) {
   const std::string start = chain.new_field(), end = chain.new_field(), last = chain.new_field();
   std::vector<vpl::Argument> arguments =
       nodes::list(duration_argument("size", window->size, at), duration_argument("step", window->slide, at),
-                  duration_argument("offset", window->offset, at), duration_argument("shift", *shift, at));
+                  duration_argument("offset", window->offset, at), nodes::argument("shift", nodes::integer(*shift, at)));
   for (const std::string& field : {start, end, last})
     arguments.push_back(nodes::argument("as", nodes::text(field, at)));
   if (window->is_cumulative()) arguments.push_back(flag_argument("cumulative", at));

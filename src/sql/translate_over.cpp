@@ -170,6 +170,7 @@ class OverTranslation {
       arguments.push_back(flag_argument("in_time_order", at));
       if (over.counts_rows) return true;
       chain_.add("sql.reorder", nodes::list(flag_argument("peers", at)), at);
+      arguments.push_back(flag_argument("sorted", at));
       arguments.push_back(nodes::argument("peers", nodes::call("event_time", {}, at)));
       return true;
     }
@@ -181,6 +182,7 @@ class OverTranslation {
     chain_.require_finite_input(
         {"OVER without the order of event time", "order by the time column alone, ascending", at});
     chain_.add("sql.sort", sort_arguments(over.order_by, rows, chain_.diagnostics()), at);
+    arguments.push_back(flag_argument("sorted", at));
     std::vector<Expression> keys;
     for (const SortKey& key : over.reaches_end ? std::vector<SortKey>() : over.order_by) keys.push_back(key.value);
     if (!over.counts_rows || over.reaches_end)

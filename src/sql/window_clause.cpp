@@ -120,7 +120,7 @@ class WindowBinding {
 
 std::int64_t WindowClause::shifted_offset() const {
   const std::int64_t period = is_cumulative() ? size : slide;
-  return (offset + shift % period) % period;
+  return (offset + shift % period + period) % period;
 }
 
 Column WindowClause::column(WindowBound bound) const {
@@ -135,7 +135,8 @@ Column WindowClause::column(WindowBound bound) const {
                                                                       : 0,
                                .is_exact = !is_start || !is_cumulative(),
                                .tumble_size = tumbles ? size : 0,
-                               .tumble_offset = tumbles ? shifted_offset() : 0}};
+                               .tumble_offset = tumbles ? shifted_offset() : 0,
+ .is_inside = bound != WindowBound::time}};
 }
 
 vpl::Call WindowClause::operator_call() const {

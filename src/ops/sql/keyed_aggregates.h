@@ -7,6 +7,9 @@
 
 namespace varpulis::ops {
 
+/// Of the saved state. WindowFold would read version 1 in its former layout.
+inline constexpr std::uint32_t keyed_aggregates_version = 2;
+
 struct KeyedAggregatesPlan {
   /// The argument `by` is the key. Arguments that are not among `parameters` are aggregates.
   KeyedAggregatesPlan(const catalog::BoundCall& call, std::span<const catalog::Parameter> parameters,

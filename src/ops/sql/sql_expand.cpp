@@ -134,7 +134,7 @@ class SqlWindowsSpec final : public ExpandingSpec {
         size_(duration_argument(call, "size")),
         step_(duration_argument(call, "step")),
         offset_(duration_argument(call, "offset")),
-        shift_(duration_argument(call, "shift")),
+        shift_(call.find("shift")->constant.as_integer()),
         is_cumulative_(call.find("cumulative") != nullptr) {}
 
   [[nodiscard]] std::string describe() const override {
@@ -155,7 +155,7 @@ class SqlWindowsSpec final : public ExpandingSpec {
         to.add(i, {data::Value::timestamp({start}), data::Value::timestamp({end}),
                    data::Value::timestamp({earlier_by(end, 1'000'000)})});
       };
-      const std::int64_t time = earlier_by(rows.time(i).ns, static_cast<std::uint64_t>(shift_));
+      const std::int64_t time = shift_ < 0 ? later(rows.time(i).ns, -shift_) : earlier_by(rows.time(i).ns, static_cast<std::uint64_t>(shift_));
       const std::int64_t last_start = grid_point_before(time, is_cumulative_ ? size_ : step_, offset_);
       const std::int64_t age = time - last_start;
       if (is_cumulative_) {
@@ -189,7 +189,7 @@ catalog::OperatorDescriptor sql_windows_operator() {
   return {.name = "sql.windows",
           .parameters = {added_names_parameter, optional_parameter("size", duration),
                          optional_parameter("step", duration), optional_parameter("offset", duration),
-                         optional_parameter("shift", duration), optional_parameter("cumulative")},
+                         {.name = "shift", .kind = catalog::ParameterKind::integer, .named = true}, optional_parameter("cumulative")},
           .bind = &bind_expanding<SqlWindowsSpec>};
 }
 

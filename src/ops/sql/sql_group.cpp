@@ -208,7 +208,7 @@ class SqlGroupSpec final : public catalog::OperatorSpec {
   void collect_fields(catalog::FieldUse& use) const override { plan_->keyed.collect_fields(use); }
   [[nodiscard]] catalog::OperatorFlags flags() const override {
     if (!plan_->cumulates())
-      return {.passes_event = false, .holds_rows = true, .longest_wait = catalog::unbounded_wait};
+      return {.passes_event = false, .holds_rows = true, .needs_order = true, .longest_wait = catalog::unbounded_wait};
     return {.passes_event = false,
             .needs_time = true,
             .holds_rows = true,
@@ -223,6 +223,7 @@ class SqlGroupSpec final : public catalog::OperatorSpec {
   [[nodiscard]] catalog::StateScope state_scope() const override {
     return {.hint = "group by TUMBLE, HOP or SESSION instead"};
   }
+  [[nodiscard]] std::uint32_t state_version() const override { return keyed_aggregates_version; }
   [[nodiscard]] std::string state_bound() const override { return "the aggregates of each group"; }
 
  private:

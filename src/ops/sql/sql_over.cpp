@@ -15,7 +15,7 @@ namespace {
 std::vector<catalog::Parameter> over_parameters() {
   return {optional_parameter("by"), optional_parameter("rows", catalog::ParameterKind::integer),
           optional_parameter("range", catalog::ParameterKind::duration), optional_parameter("peers"),
-          optional_parameter("in_time_order")};
+          optional_parameter("in_time_order"), optional_parameter("sorted")};
 }
 
 struct OverPlan {
@@ -25,6 +25,7 @@ struct OverPlan {
   /// Consecutive rows with the same value are in each other's frames, and arrive in one batch. Null: there are none.
   catalog::ExpressionPtr peers = nullptr;
   bool in_time_order = false;
+  bool is_sorted = false;  // an earlier operator has put the rows into the order of the frames
 
   [[nodiscard]] bool evicts() const { return rows || range; }
 };
@@ -44,10 +45,8 @@ class SqlOverSpec final : public ColumnAdderSpec, public std::enable_shared_from
     plan_.keyed.collect_fields(use);
     if (plan_.peers) plan_.peers->collect_fields(use);
   }
-  /// The reorder operator that keeps peers together has sorted the rows.
   [[nodiscard]] catalog::OperatorFlags flags() const override {
-    const bool needs_order = plan_.in_time_order && !plan_.peers;
-    return {.needs_order = needs_order, .takes_timestamp_order = needs_order};
+    return {.needs_order = !plan_.is_sorted, .takes_timestamp_order = !plan_.is_sorted && plan_.in_time_order};
   }
   [[nodiscard]] catalog::StateScope state_scope() const override {
     using Scope = catalog::StateScope;
@@ -62,6 +61,7 @@ class SqlOverSpec final : public ColumnAdderSpec, public std::enable_shared_from
   [[nodiscard]] catalog::ExpressionPtr grows_with() const override {
     return plan_.keyed.key && !plan_.range ? plan_.keyed.key->key : nullptr;
   }
+  [[nodiscard]] std::uint32_t state_version() const override { return keyed_aggregates_version; }
   [[nodiscard]] std::string state_bound() const override { return fmt::format("one frame ({}) per key", frame_text()); }
 
  private:
@@ -252,7 +252,8 @@ std::unique_ptr<catalog::Operator> SqlOverSpec::make() const { return std::make_
 catalog::OperatorSpecPtr bind_sql_over(const catalog::BoundCall& call, Diagnostics& diagnostics) {
   OverPlan plan{.keyed = KeyedAggregatesPlan(call, over_parameters(), diagnostics),
                 .peers = expression_argument(call, "peers"),
-                .in_time_order = call.find("in_time_order") != nullptr};
+                .in_time_order = call.find("in_time_order") != nullptr,
+ .is_sorted = call.find("sorted") != nullptr};
   if (const catalog::BoundArgument* rows = call.find("rows"))
     plan.rows = static_cast<std::uint64_t>(rows->constant.as_integer());
   if (const catalog::BoundArgument* range = call.find("range")) plan.range = range->constant.as_duration();

@@ -40,8 +40,8 @@ class SqlRankSpec final : public ColumnAdderSpec, public std::enable_shared_from
     plan_.order.collect_fields(use);
   }
   [[nodiscard]] catalog::OperatorFlags flags() const override {
-    if (plan_.emits_updates) return {};
-    return {.holds_rows = true, .longest_wait = catalog::unbounded_wait};
+    if (plan_.emits_updates) return {.needs_order = true};
+    return {.holds_rows = true, .needs_order = true, .longest_wait = catalog::unbounded_wait};
   }
   [[nodiscard]] catalog::Lineage lineage() const override { return {.several = true, .later = true}; }
   [[nodiscard]] catalog::StateScope state_scope() const override {
