@@ -10,7 +10,7 @@ import subprocess
 import time
 from collections.abc import Callable
 from importlib import import_module
-from typing import Any, NamedTuple
+from typing import IO, Any, NamedTuple
 
 HERE = pathlib.Path(__file__).resolve().parent
 OURS, BASELINE = "Varpulis", "baseline"
@@ -114,11 +114,11 @@ def command_line(program: str, arguments: list[str], threads: Threads) -> list[s
     return [program, *arguments, "--dead-letter", "none", *limit]
 
 
-def run_program(program: str, arguments: list[str], threads: Threads, output: pathlib.Path) -> Timing:
+def run_program(program: str, arguments: list[str], threads: Threads, output: pathlib.Path, given: IO[bytes] | None = None) -> Timing:
     log = output.with_suffix(".log")
     with output.open("wb") as results, log.open("wb") as messages:
         begin = time.perf_counter()
-        process = subprocess.Popen(command_line(program, arguments, threads), stdin=subprocess.DEVNULL, stdout=results, stderr=messages)
+        process = subprocess.Popen(command_line(program, arguments, threads), stdin=given or subprocess.DEVNULL, stdout=results, stderr=messages)
         _, status, usage = os.wait4(process.pid, 0)
         elapsed = time.perf_counter() - begin
         process.returncode = os.waitstatus_to_exitcode(status)
