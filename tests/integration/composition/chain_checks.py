@@ -7,6 +7,7 @@ import chain_variants
 from chain_comparisons import Failure, tally
 from chain_programs import make_case
 from chain_runs import Engine, workspace
+from chain_stage import HAVE_UPDATES
 
 CHECKS = {name.removeprefix("check_"): check for module in (chain_oracles, chain_variants, chain_executions)
           for name, check in vars(module).items() if name.startswith("check_")}
@@ -33,7 +34,7 @@ class Survey:
         case = make_case(seed)
         with workspace() as place:
             for name in names:
-                applies, failure = outcome(CHECKS[name], case, Engine(place))
+                applies, failure = outcome(CHECKS[name], case, Engine(place, case.has(HAVE_UPDATES)))
                 self.counts[name].update(tally, tried=int(applies), failed=int(bool(failure)))
                 if failure:
                     self.failures.append((name, seed, failure))

@@ -8,6 +8,7 @@ from api import Api
 from chain_comparisons import Failure, expect
 from chain_programs import arrivals, chain_name, lines, pieces, program, record
 from chain_runs import parse, workspace
+from chain_stage import NEED_FILES, READ_A_FILE
 from changing_files import read_files
 from connectors import Run
 from waiting import wait_until
@@ -69,7 +70,7 @@ def post(api, path, body):
 
 def check_server(case, engine):
     """A server gives the rows of the file, in spite of kills, restarts and reloads."""
-    if any(stage.kind == "enrich" for stage in case.stages):  # its table would have to be on the server
+    if case.has(READ_A_FILE | NEED_FILES):  # a table would have to be on the server
         return False
     (files, events, wanted), rng = until_mark(case, engine), case.rng()
     source = re.sub(r'import "(.*)"\n', lambda found: f"{found[0]}#sql|{files[found[1]]}", files["rules.vpl"])
@@ -94,6 +95,8 @@ def check_server(case, engine):
 
 def check_follow(case, engine):
     """A followed file gives the rows of the finished file, in spite of kills."""
+    if case.has(NEED_FILES):
+        return False
     (files, events, wanted), rng = until_mark(case, engine), case.rng()
     types = sorted({kind for kind, _ in events})
     head = ['connector In = file(path: "in.jsonl")', *(f"stream From{x} = {x}.from(In)" for x in types),

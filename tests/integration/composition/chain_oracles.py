@@ -3,6 +3,7 @@
 Due order is read from a run with `--idle-timeout 0s`, as the rules define it; check_due compares that run with calculated due times.
 """
 import collections
+import itertools
 
 from chain_comparisons import expect, expect_rows, lineage, rows_of
 from chain_models import groups
@@ -12,6 +13,7 @@ from chain_stage import (
     IGNORE_TIME,
     KEYS_INTERACT,
     MODELS_OF_RISING_TIME,
+    NEED_FILES,
     STATELESS,
 )
 
@@ -99,7 +101,7 @@ def check_due(case, engine):
 def check_progress(case, engine):
     """No result waits longer than the durations of its chain and the idle timeout allow: every frontier advances."""
     seen, delay = observed(case.stages, engine, case.events), 0
-    for stage in case.stages:
+    for stage in itertools.takewhile(lambda stage: stage.base not in NEED_FILES, case.stages):
         own = 25 * 3_600_000 if stage.base == "calendar" else 2 * stage.d * (stage.base not in STATELESS | ANSWER_AT_ONCE)
         # A match can end with a row that is older than its first by the delay so far.
         delay = delay * (1 + (stage.base in ("longest", "episode"))) + own + case.bound * (case.mode != "none")

@@ -6,16 +6,17 @@ import random
 
 from chain_later_stages import FUNCTIONS, LaterStages
 from chain_models import Row
-from chain_stage import KEEP_IDENTITY, LOOKUPS
+from chain_sql_stages import SqlStages
+from chain_stage import HAVE_UPDATES, KEEP_IDENTITY, LOOKUPS, NEED_FILES, READ_A_FILE, TYPES
 from chain_stages import TABLE, Stages
 from chain_table_stages import TableStages
 
 START = 1_774_569_600_000  # ms; 2026-03-27, two days before the clocks change in the zone of the calendar windows
-TYPES = "ABCD"
 SECOND_SERIES = 1_000_000  # the first seed that also selects from LaterStages
 THIRD_SERIES = 2_000_000  # likewise, from TableStages
-BINARY = Stages.BINARY + LaterStages.LATER_BINARY + TableStages.TABLE_BINARY
-KINDS = Stages.SOURCES + Stages.UNARY + LaterStages.LATER_UNARY + TableStages.TABLE_UNARY + BINARY
+FOURTH_SERIES = 3_000_000  # likewise, from SqlStages
+BINARY = Stages.BINARY + LaterStages.LATER_BINARY + TableStages.TABLE_BINARY + SqlStages.SQL_BINARY
+KINDS = Stages.SOURCES + Stages.UNARY + LaterStages.LATER_UNARY + TableStages.TABLE_UNARY + SqlStages.SQL_UNARY + BINARY
 
 
 @dataclasses.dataclass
@@ -30,6 +31,9 @@ class Case:
     def rng(self):
         return random.Random(self.seed)
 
+    def has(self, kinds):
+        return any(stage.base in kinds for stage in self.stages)
+
 
 def make_case(seed):
     rng = random.Random(seed)
@@ -39,7 +43,13 @@ def make_case(seed):
     stages, unused = [], list(TYPES)
     for number in range(rng.choice([2, 2, 3])):
         choices = Stages.UNARY + Stages.BINARY * (1 + bool(stages)) + (() if stages else Stages.SOURCES)
-        if seed >= THIRD_SERIES:
+        if seed >= FOURTH_SERIES:
+            choices += LaterStages.LATER_UNARY + LaterStages.LATER_BINARY + TableStages.TABLE_UNARY + TableStages.TABLE_BINARY
+            choices += (SqlStages.SQL_UNARY + SqlStages.SQL_BINARY) * 5
+            used = {stage.base for stage in stages}
+            excluded = NEED_FILES if used & HAVE_UPDATES else HAVE_UPDATES if used & NEED_FILES else ()
+            choices = [kind for kind in choices if kind not in excluded]
+        elif seed >= THIRD_SERIES:
             choices += LaterStages.LATER_UNARY + LaterStages.LATER_BINARY + (TableStages.TABLE_UNARY + TableStages.TABLE_BINARY) * 12
         elif seed >= SECOND_SERIES:
             choices += (LaterStages.LATER_UNARY + LaterStages.LATER_BINARY) * 3
@@ -53,10 +63,11 @@ def make_case(seed):
         reads_input = any(x in TYPES for x in inputs)
         has_watermark = {"none": False, "first": reads_input and not stages, "inputs": reads_input,
                          "all": reads_input or bool(inputs) and not kind.startswith("sql")}[mode]
-        maker = TableStages(rng, unit, has_watermark)
+        maker = SqlStages(rng, unit, has_watermark)
         stage = getattr(maker, kind)()
         stage.name, stage.inputs, stage.d = f"S{number}", tuple(inputs), maker.d
         stage.watermark = f".watermark(out_of_order: {bound}ms)" * has_watermark
+        stage.bound = bound * has_watermark
         stages.append(stage)
     types = [x for x in TYPES if x not in unused] + ["Other"] * (len(unused) == len(TYPES))
     events, step = [], 0
@@ -74,8 +85,8 @@ def source(streams):
 
 def program(stages, *more):
     """The files of a program, by name. `more` are further lines."""
-    files = {f"{s.name}.sql": f"CREATE VIEW {s.name} AS {s.sql.format(*s.inputs)}\n" for s in stages if s.sql}
-    if any(s.kind == "enrich" for s in stages):
+    files = {f"{s.name}.sql": s.script() for s in stages if s.sql}
+    if any(s.kind in READ_A_FILE for s in stages):
         files["table.csv"] = TABLE
     return {**files, "rules.vpl": source([*(s.text() for s in stages), *more])}
 

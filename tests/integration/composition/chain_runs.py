@@ -35,14 +35,16 @@ def workspace():
 
 
 class Engine:
-    def __init__(self, place):
-        self.folder, self.messages = pathlib.Path(place.folder.name), ""
+    def __init__(self, place, is_live=False):
+        """With `is_live`, the program reads standard input, so that SQL emits updates."""
+        self.folder, self.is_live, self.messages = pathlib.Path(place.folder.name), is_live, ""
 
     def run(self, files, events, *options):
         """The outputs, as (stream, row)."""
         write(self.folder, {**files, "events.jsonl": lines(events)})
-        done = subprocess.run([Program.program, "run", "rules.vpl", "events.jsonl", "--order", "arrival", *options], cwd=self.folder,
-                              stdin=subprocess.DEVNULL, capture_output=True, encoding="utf-8", timeout=60 * SLOWDOWN, check=False)
+        with (self.folder / "events.jsonl").open() as given:
+            done = subprocess.run([Program.program, "run", "rules.vpl", "-" if self.is_live else "events.jsonl", "--order", "arrival", *options],
+                                  cwd=self.folder, stdin=given, capture_output=True, encoding="utf-8", timeout=60 * SLOWDOWN, check=False)
         self.messages = done.stderr
         if done.returncode != 0:
             raise Failure(f"exit status {done.returncode}: {done.stderr[:300]}", [0], [done.returncode])

@@ -1,4 +1,4 @@
-"""The stages that the third series of programs adds: tables, and deadlines from data. Add the stage of a new operator here."""
+"""The stages that the third series of programs adds: tables, and deadlines from data."""
 from chain_later_stages import LaterStages, pair
 from chain_models import Row, sequence
 from chain_stage import Stage

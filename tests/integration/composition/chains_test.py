@@ -5,7 +5,7 @@ import re
 import subprocess
 
 from chain_checks import CHECKS, Survey
-from chain_programs import KINDS, SECOND_SERIES, THIRD_SERIES, make_case, program
+from chain_programs import FOURTH_SERIES, KINDS, SECOND_SERIES, THIRD_SERIES, make_case, program
 from program import SLOWDOWN, Program, main
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
@@ -14,8 +14,12 @@ ON_FILES = [name for name in CHECKS if name not in LIVE]
 # Each kind of stage feeds another stream, and each kind with an input reads a stream that holds rows.
 SHORT_RUN = [4, 11, 13, 14, 15, 23, 36, 38, 91, 118, 120, 151, 173, 208, 263, 349, 353, 370, 421, 530, 579, 628, 721, 796, 933, 970, 1123,
              *(SECOND_SERIES + n for n in (6, 15, 22, 29, 38, 69, 131, 183, 210, 289, 351, 414, 418, 422, 433, 443, 548, 676, 696, 1126, 1185, 1223)),
-             *(THIRD_SERIES + n for n in (0, 18, 43, 80, 110, 137, 196, 218))]
-SHORT_LIVE_RUN = {"server": [11, SECOND_SERIES + 29, THIRD_SERIES], "follow": [13, SECOND_SERIES + 38, THIRD_SERIES + 18]}
+             *(THIRD_SERIES + n for n in (0, 18, 43, 80, 110, 137, 196, 218)),
+             *(FOURTH_SERIES + n for n in (1, 9, 25, 26, 52, 54, 75, 91, 94, 97, 101, 140, 146, 306, 332, 442, 560, 799, 886, 924, 1066, 1076, 1294, 1355,
+                                           1938, 1954, 2438))]
+SHORT_LIVE_RUN = {"server": [11, SECOND_SERIES + 29, THIRD_SERIES, FOURTH_SERIES + 25, FOURTH_SERIES + 924],
+                  "follow": [13, SECOND_SERIES + 38, THIRD_SERIES + 18, FOURTH_SERIES + 146]}
+LONG_RUN = {0: 2000, SECOND_SERIES: 1000, THIRD_SERIES: 500, FOURTH_SERIES: 800}
 WITHOUT_STAGE = {"score": "it has no state, and its example compiles only with ONNX Runtime and a model"}
 
 
@@ -48,7 +52,7 @@ class Chains(Program):
 
     def test_long_run(self):
         chosen = os.environ.get("VARPULIS_CHAIN_SEEDS")
-        seeds = range(*map(int, chosen.split(":"))) if chosen else [*range(2000), *range(SECOND_SERIES, SECOND_SERIES + 1000), *range(THIRD_SERIES, THIRD_SERIES + 500)]
+        seeds = range(*map(int, chosen.split(":"))) if chosen else [first + n for first, count in LONG_RUN.items() for n in range(count)]
         self.assertTrue(seeds)
         survey = Survey()
         for seed in seeds:
@@ -81,7 +85,7 @@ class Coverage(Program):
         text = "".join(program(make_case(seed).stages)["rules.vpl"] for seed in SHORT_RUN)
         spellings = {"->": " -> ", "prev(x)": " prev("}
         missing = [name for name in sorted(stateful - set(WITHOUT_STAGE)) if spellings.get(name, f".{name}(") not in text]
-        self.assertEqual(missing, [], "add a stage to chain_table_stages.py, and a seed that has it to SHORT_RUN")
+        self.assertEqual(missing, [], "add a stage to chain_sql_stages.py, and a seed that has it to SHORT_RUN")
 
     def test_the_short_run_has_every_kind_of_stage(self):
         self.assertEqual({stage.base for seed in SHORT_RUN for stage in make_case(seed).stages}, set(KINDS))

@@ -11,6 +11,7 @@ import sys
 from chain_checks import CHECKS, Survey, outcome
 from chain_programs import lines, make_case, program
 from chain_runs import Engine, workspace, write
+from chain_stage import HAVE_UPDATES
 from program import Program
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
@@ -55,9 +56,9 @@ def main():
     survey.run(options.seed, options.checks or CHECKS)
     print(survey.summary())
     for name, seed, failure in survey.failures:
-        folder = ROOT / "build" / "chains" / f"{name}-{seed}"
+        case, folder = make_case(seed), ROOT / "build" / "chains" / f"{name}-{seed}"
         with workspace() as place:
-            save_reduced(folder, CHECKS[name], make_case(seed), Engine(place), failure)
+            save_reduced(folder, CHECKS[name], case, Engine(place, case.has(HAVE_UPDATES)), failure)
         print(f"reduced: {folder}")
     return 1 if survey.failures else 0
 
