@@ -48,8 +48,10 @@ stage_sigma() {
 stage_sql() {
   require build clients test
   trino_engine
+  sql_engine
   build ci product
   suite ci --kinds trials '^sql_trino_trial$'
+  suite ci '^sql_constructs$'
 }
 
 stage_python() {
