@@ -26,6 +26,7 @@ ERRORS = {
         ("SELECT a FROM t WHERE a §== 1", "write `=`"),
         ("SELECT §5m FROM t", "INTERVAL"),
         ("SELECT a FROM §'t.csv'", "event type"),
+        ("SELECT t.a FROM t JOIN u §WHERE t.a = u.a", "ON or USING"),
         ("SELECT a FROM t\n§SELECT b FROM t", "`;`"),
         ("SELECT * FROM t §MATCH_RECOGNISE (ORDER BY ts PATTERN (A))", "MATCH_RECOGNIZE"),
         (f"{MATCH}, §PATTERN (A))", "extra comma"),
@@ -33,20 +34,24 @@ ERRORS = {
         (f"{MATCH} PATTERN (A B) DEFINE A AS a > 1 §B AS a > 2)", "commas"),
     ],
     "E271": [
-        ("SELECT a FROM t §LEFT JOIN u ON t.a = u.a", "join(A, B)"),
-        ("SELECT a FROM t§, u", "join(A, B)"),
-        ("SELECT SUM(a) §OVER (ORDER BY ts) FROM t", "prev(x)"),
-        ("SELECT a FROM t §UNION ALL SELECT a FROM u", "merge(A, B)"),
-        ("SELECT §DISTINCT a FROM t", ".distinct"),
-        ("SELECT §COUNT(*) FROM t", "without a window"),
-        ("SELECT a FROM t GROUP BY §a", "without a window"),
+        ("SELECT t.a FROM t §NATURAL JOIN u", "ON or USING"),
+        ("SELECT t.a FROM t, §LATERAL (SELECT a FROM u)", "ROW_NUMBER"),
+        ("SELECT §* FROM t JOIN u ON t.a = u.a", "CREATE TABLE"),
+        ("SELECT t.a FROM t LEFT JOIN u ON t.a = u.a AND §t.b < u.b", "bounds on their time columns"),
+        ("SELECT t.a FROM t JOIN u FOR SYSTEM_TIME AS OF §t.ts ON t.a = u.a", "PRIMARY KEY"),
+        ("SELECT t.a FROM t §FULL JOIN 'u.csv' u ON t.a = u.a", "LEFT JOIN"),
+        ("SELECT t.a FROM t §JOIN 'u.csv' u ON t.a < u.a", "equal key"),
+        ("SELECT §LEAD(a) OVER (ORDER BY ts) FROM t", "NEXT"),
+        ("SELECT §RANK() OVER (ORDER BY ts) FROM t", "ROW_NUMBER"),
+        ("SELECT SUM(a) OVER (ORDER BY ts ROWS BETWEEN 1 PRECEDING AND §1 FOLLOWING) FROM t", "CURRENT ROW"),
+        ("SELECT SUM(a) OVER (ORDER BY ts RANGE §5 PRECEDING) FROM t", "INTERVAL"),
+        ("SELECT a FROM t UNION ALL §SELECT * FROM u", "list the columns"),
+        ("SELECT a FROM t §EXCEPT SELECT a FROM u", "LEFT JOIN"),
+        (f"SELECT 1 FROM (SELECT a, MAX(ts) AS ts FROM t GROUP BY a) GROUP BY TUMBLE(§ts, {TEN})", "event time"),
         ("SELECT a FROM t WHERE a IN (§SELECT a FROM u)", "subquery"),
         ("SELECT a FROM t WHERE EXISTS (§SELECT a FROM u)", "subquery"),
-        ("§insert into u select * from t", "INSERT is not supported"),
-        ("CREATE §TABLE t (a INT)", "CREATE TABLE is not supported"),
         ("WITH §RECURSIVE r AS (SELECT a FROM r) SELECT a FROM r", "RECURSIVE"),
-        ("SELECT a FROM TABLE(§CUMULATE(TABLE t))", "early:"),
-        (f"SELECT a FROM TABLE(§TUMBLE(TABLE t, DESCRIPTOR(ts), {TEN})) GROUP BY a", "window_start"),
+        (f"SELECT a FROM TABLE(§SESSION(TABLE t, DESCRIPTOR(ts), {TEN}))", "window_start"),
         (f"SELECT a FROM §SESSION(TABLE t, DESCRIPTOR(ts), {TEN}) GROUP BY a, window_start", "PARTITION BY"),
         (f"SELECT 1 FROM {TUMBLE} WHERE §window_end > ts GROUP BY window_end", "HAVING"),
         ("SELECT 1 FROM t GROUP BY TUMBLE(ts, §INTERVAL '1' MONTH)", "1mo"),
@@ -59,11 +64,18 @@ ERRORS = {
         ('SELECT §"A" FROM (SELECT a FROM t)', "did you mean `a`?"),
         (f"{MATCH} PATTERN (A)) WHERE §price > 1", "available columns: n"),
         ("SELECT §u.* FROM t", "`t`"),
+        ("SELECT §b FROM t JOIN u ON t.a = u.a", "`t.b`"),
+        ("SELECT SUM(a) OVER §w FROM t", "WINDOW w AS"),
     ],
     "E273": [
         ("SELECT §a FROM (SELECT a, b AS a FROM t)", "ambiguous"),
         ("SELECT a FROM t WHERE §MAX(a) > 1", "MAX"),
         (f"SELECT §a FROM {TUMBLE} GROUP BY window_start", "neither grouped nor aggregated"),
+        ("SELECT §a FROM (SELECT a FROM t) x JOIN (SELECT a FROM u) y ON x.a = y.a", "`x.a`"),
+        ("SELECT t.a FROM t JOIN §t ON t.a = t.b", "alias"),
+        ("SELECT a FROM t WHERE §LAG(a) OVER (ORDER BY ts) > 1", "QUALIFY"),
+        ("SELECT a FROM t UNION ALL §SELECT a, b FROM u", "2 columns"),
+        (f"SELECT a FROM TABLE(§CUMULATE(TABLE t, DESCRIPTOR(ts), INTERVAL '3' MINUTE, {TEN}))", "multiple"),
         ("SELECT a FROM t ORDER BY §2", "position 2"),
         ("SELECT §INTERVAL '999999' DAY FROM t", "999999"),
         ("SELECT 1 FROM t GROUP BY TUMBLE(ts, §INTERVAL '0' DAY)", "positive"),
@@ -104,7 +116,7 @@ class SqlQueries(Program):
                         self.assertIn(part, said)
 
     def test_each_statement_reports_its_syntax_error(self):
-        self.assertEqual(self.errors("SELECT FROM t; SELECT a FROM t; DROP VIEW v").count("error: ["), 2)
+        self.assertEqual(self.errors("SELECT FROM t; SELECT a FROM t; ALTER VIEW v").count("error: ["), 2)
 
     def test_oversized_queries_are_rejected(self):
         many = 50_000
