@@ -170,22 +170,24 @@ class Deployments(Program):
         return [{name: value for name, value in each["fields"].items() if name not in ENVELOPE} for each in response.json["output_events"]]
 
     def on_server(self, cases):
-        """The rows of each case from a server that is killed, and later stopped, in the middle of the input."""
+        """The rows of the cases, by position, from a server that is killed, and later stopped, in the middle of the input."""
         api = Api(self, "--state-dir", f"state of {cases[0].name}", "--idle-timeout", "1h")
-        outputs = [[] for _ in cases]
+        outputs = {}
         for number, case in enumerate(cases):
             self.prepare(case, case.is_declared)
             with self.subTest(self.context(case)):
                 self.run_program("deploy", "--server", api.url, "--name", f"p{number}", "q.sql")
+                outputs[number] = []
         for part, end in enumerate([api.kill, api.stop, api.kill]):
             if part:
                 api.start()
-            for number, case in enumerate(cases):
-                rows = case.streams.rows[len(case.streams.rows) * part // 3:len(case.streams.rows) * (part + 1) // 3]
+            for number, found in outputs.items():
+                every_row = cases[number].streams.rows
+                rows = every_row[len(every_row) * part // 3:len(every_row) * (part + 1) // 3]
                 events = [{"event_type": row["event_type"], "fields": {name: row[name] for name in row if name != "event_type"}} for row in rows]
                 # The tables are idle after these events, so all windows close.
                 clocks = [{"event_type": "Clock", "timestamp": (START + datetime.timedelta(hours=hours)).isoformat(), "fields": {}} for hours in (2, 4)]
-                outputs[number] += self.send(api, f"p{number}", events + clocks * (part == 2))
+                found.extend(self.send(api, f"p{number}", events + clocks * (part == 2)))
             end()
         return outputs
 
@@ -194,7 +196,8 @@ class Deployments(Program):
         counts = collections.Counter()
         for group in itertools.batched(chosen, PIPELINES_PER_SERVER, strict=False):
             answers = [answer(*each) for each in group]
-            for (construct, _), (case, types, wanted), found in zip(group, answers, self.on_server([case for case, _, _ in answers]), strict=True):
+            for number, found in self.on_server([case for case, _, _ in answers]).items():
+                (construct, _), (case, types, wanted) = group[number], answers[number]
                 self.prepare(case, case.is_declared)
                 self.shown["events"] = case.streams.text("event_type")
                 with self.subTest("server", construct=construct):

@@ -15,7 +15,7 @@ def parse(output):
     moment = output["timestamp"]
     if isinstance(moment, str):
         moment = datetime.datetime.fromisoformat(moment)
-    return output["event_type"], Row(round(moment.timestamp() * 1000), *(output.get(f, -1) for f in "kvi"))
+    return output["event_type"], Row(round(moment.timestamp() * 1e6) // 1000, *(output.get(f, -1) for f in "kvi"))
 
 
 def write(folder, files):

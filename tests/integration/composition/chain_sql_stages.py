@@ -54,7 +54,10 @@ class SqlStages(TableStages):
         return self.interval_join("sqlouter", "LEFT JOIN")
 
     def sqlwindowjoin(self):
-        return Stage("sqlwindowjoin", model=lambda rows, end: pairs(rows, lambda a, b: a.t // self.d == b.t // self.d),
+        def model(rows, end):
+            """A pair has the last instant of its window."""
+            return [row._replace(t=(row.t // self.d + 1) * self.d - 1) for row in pairs(rows, lambda a, b: a.t // self.d == b.t // self.d)]
+        return Stage("sqlwindowjoin", model=model,
                      sql=f"{PAIR} FROM (SELECT * FROM {self.tumbling('{0}')}) l JOIN (SELECT * FROM {self.tumbling('{1}')}) r "
                          "ON l.k = r.k AND l.window_start = r.window_start AND l.window_end = r.window_end")
 
@@ -129,9 +132,12 @@ class SqlStages(TableStages):
         return Stage("sqldistinct", sql="SELECT DISTINCT k, v, 0 AS i FROM {0}", model=lambda rows, end: [row._replace(i=0) for row in self.firsts_by_value(rows)])
 
     def sqlcumulate(self):
-        def cut(rows):
-            return [[row for row in window if row.t % (2 * self.d) < length] for window in on_grid(2 * self.d, 2 * self.d)(rows) for length in (self.d, 2 * self.d)]
-        return Stage("sqlcumulate", model=totals(cut, True),
+        def model(rows, end):
+            for (_, number), own in groups([row for _, row in rows], lambda row: (row.k, row.t // (2 * self.d))).items():
+                for until in ((2 * number + 1) * self.d, (2 * number + 2) * self.d):
+                    if window := [row for row in own if row.t < until]:
+                        yield total(window, True)._replace(t=until - 1)
+        return Stage("sqlcumulate", model=model,
                      sql=f"SELECT k, SUM(v) AS v, MAX(i) AS i FROM TABLE(CUMULATE(TABLE {{0}}, DESCRIPTOR(timestamp), {self.interval()}, {self.interval(2)})) "
                          f"GROUP BY k, {WINDOW}")
 

@@ -89,6 +89,8 @@ def check_independence(case, engine):
              for s in stages]
     variants = {"declared in reverse": stages[::-1], "beside another stream": [extra, *stages],
                 "beside a copy": twins + stages}
+    if any(stage.declaration for stage in stages):  # a program declares a table only once
+        del variants["beside a copy"]
     for what, changed in variants.items():
         expect_streams(what, stages, wanted, engine.run(program(changed), case.events))
     renamed = [(kind[1:], row) for kind, row in engine.run(program(twins), case.events)]
