@@ -27,7 +27,8 @@ bool Chain::can_use_time(const Expression& time) const {
 bool Chain::is_time_attribute(const Expression& time) const {
   const Column column = rows().lineage(time);
   const auto is_conventional = [](const TableColumn& origin) {
-    return origin.is_implied || is_among(ascii_upper(origin.name.text), {"TIMESTAMP", "TS", "EVENT_TIME", "ROWTIME", "PROCTIME"});
+    return origin.is_implied ||
+           is_among(ascii_upper(origin.name.text), {"TIMESTAMP", "TS", "EVENT_TIME", "ROWTIME", "PROCTIME"});
   };
   return can_use_time(time) &&
          (column.is_event_time || column.time_shift || std::ranges::all_of(column.origins, is_conventional));
@@ -114,8 +115,7 @@ void Chain::restamp(const Expression& time, const Column& column) {
     const bool is_chosen = each.field_name() == column.field_name();
     each.is_event_time = is_chosen && shift == 0;
     each.time_shift.reset();
-    if (is_sibling && !each.is_event_time)
-      each.time_shift = each.window->to_end - column.window->to_end + shift;
+    if (is_sibling && !each.is_event_time) each.time_shift = each.window->to_end - column.window->to_end + shift;
     else if (is_chosen && shift != 0) each.time_shift = shift;
     if (each.window) each.window->leave();
     if (!is_sibling && !is_chosen) each.window.reset();

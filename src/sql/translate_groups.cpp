@@ -13,7 +13,9 @@ bool can_retract(const Query& query, const Query& results) {
   bool can = true;
   const auto check = [&](const Expression& root) {
     walk(root, [&](const Expression& each) {
-      can = can && !is_among(each.kind == Expression::Kind::call ? each.text : "", {"FIRST_VALUE", "LAST_VALUE", "ANY_VALUE", "ARBITRARY", "ARRAY_AGG", "LISTAGG", "STRING_AGG"});
+      can = can &&
+            !is_among(each.kind == Expression::Kind::call ? each.text : "",
+                      {"FIRST_VALUE", "LAST_VALUE", "ANY_VALUE", "ARBITRARY", "ARRAY_AGG", "LISTAGG", "STRING_AGG"});
       return true;
     });
   };
@@ -228,9 +230,9 @@ bool add_window_columns(Chain& chain, const WindowFunction& function) {
   if (!window || !shift) return false;
   window->shift = *shift;
   const std::string start = chain.new_field(), end = chain.new_field(), last = chain.new_field();
-  std::vector<vpl::Argument> arguments =
-      nodes::list(duration_argument("size", window->size, at), duration_argument("step", window->slide, at),
-                  duration_argument("offset", window->offset, at), nodes::argument("shift", nodes::integer(*shift, at)));
+  std::vector<vpl::Argument> arguments = nodes::list(
+      duration_argument("size", window->size, at), duration_argument("step", window->slide, at),
+      duration_argument("offset", window->offset, at), nodes::argument("shift", nodes::integer(*shift, at)));
   for (const std::string& field : {start, end, last})
     arguments.push_back(nodes::argument("as", nodes::text(field, at)));
   if (window->is_cumulative()) arguments.push_back(flag_argument("cumulative", at));

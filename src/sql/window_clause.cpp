@@ -136,7 +136,7 @@ Column WindowClause::column(WindowBound bound) const {
                                .is_exact = !is_start || !is_cumulative(),
                                .tumble_size = tumbles ? size : 0,
                                .tumble_offset = tumbles ? shifted_offset() : 0,
- .is_inside = bound != WindowBound::time}};
+                               .is_inside = bound != WindowBound::time}};
 }
 
 vpl::Call WindowClause::operator_call() const {

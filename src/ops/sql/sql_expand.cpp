@@ -155,7 +155,8 @@ class SqlWindowsSpec final : public ExpandingSpec {
         to.add(i, {data::Value::timestamp({start}), data::Value::timestamp({end}),
                    data::Value::timestamp({earlier_by(end, 1'000'000)})});
       };
-      const std::int64_t time = shift_ < 0 ? later(rows.time(i).ns, -shift_) : earlier_by(rows.time(i).ns, static_cast<std::uint64_t>(shift_));
+      const std::int64_t time = shift_ < 0 ? later(rows.time(i).ns, -shift_)
+                                           : earlier_by(rows.time(i).ns, static_cast<std::uint64_t>(shift_));
       const std::int64_t last_start = grid_point_before(time, is_cumulative_ ? size_ : step_, offset_);
       const std::int64_t age = time - last_start;
       if (is_cumulative_) {
@@ -187,9 +188,12 @@ catalog::OperatorDescriptor sql_unnest_operator() {
 catalog::OperatorDescriptor sql_windows_operator() {
   constexpr catalog::ParameterKind duration = catalog::ParameterKind::duration;
   return {.name = "sql.windows",
-          .parameters = {added_names_parameter, optional_parameter("size", duration),
-                         optional_parameter("step", duration), optional_parameter("offset", duration),
-                         {.name = "shift", .kind = catalog::ParameterKind::integer, .named = true}, optional_parameter("cumulative")},
+          .parameters = {added_names_parameter,
+                         optional_parameter("size", duration),
+                         optional_parameter("step", duration),
+                         optional_parameter("offset", duration),
+                         {.name = "shift", .kind = catalog::ParameterKind::integer, .named = true},
+                         optional_parameter("cumulative")},
           .bind = &bind_expanding<SqlWindowsSpec>};
 }
 

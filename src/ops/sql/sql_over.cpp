@@ -13,9 +13,12 @@ namespace varpulis::ops {
 namespace {
 
 std::vector<catalog::Parameter> over_parameters() {
-  return {optional_parameter("by"), optional_parameter("rows", catalog::ParameterKind::integer),
-          optional_parameter("range", catalog::ParameterKind::duration), optional_parameter("peers"),
-          optional_parameter("in_time_order"), optional_parameter("sorted")};
+  return {optional_parameter("by"),
+          optional_parameter("rows", catalog::ParameterKind::integer),
+          optional_parameter("range", catalog::ParameterKind::duration),
+          optional_parameter("peers"),
+          optional_parameter("in_time_order"),
+          optional_parameter("sorted")};
 }
 
 struct OverPlan {
@@ -253,7 +256,7 @@ catalog::OperatorSpecPtr bind_sql_over(const catalog::BoundCall& call, Diagnosti
   OverPlan plan{.keyed = KeyedAggregatesPlan(call, over_parameters(), diagnostics),
                 .peers = expression_argument(call, "peers"),
                 .in_time_order = call.find("in_time_order") != nullptr,
- .is_sorted = call.find("sorted") != nullptr};
+                .is_sorted = call.find("sorted") != nullptr};
   if (const catalog::BoundArgument* rows = call.find("rows"))
     plan.rows = static_cast<std::uint64_t>(rows->constant.as_integer());
   if (const catalog::BoundArgument* range = call.find("range")) plan.range = range->constant.as_duration();
