@@ -196,6 +196,39 @@ class SqlQueries(Program):
         output, said = live.process.communicate('{"ts": "2026-05-04T08:00:21Z", "k": "a", "v": 3}\n', timeout=60)
         self.assertEqual([json.loads(line)["total"] for line in output.splitlines()], [6, 3, 1], said)
 
+    def test_frames_groups_and_ranks_resume_from_a_stored_checkpoint(self):
+        """The state has the values 1 and 2, a second apart."""
+        fixture, = pathlib.Path(__file__).resolve().parents[2].glob("stored/*/sql-frames.tar.gz")
+        subprocess.run(["tar", "xzf", fixture, "-C", self.folder.name], check=True)
+        live = self.start("run", "q.sql", "-", "--checkpoint-dir", "state")
+        output, said = live.process.communicate('{"ts": "2026-05-04T08:00:03Z", "k": "a", "v": 4}\n', timeout=60)
+        found = {}
+        for row in map(json.loads, output.splitlines()):
+            found.setdefault(row["event_type"], []).append(row["n"])
+        self.assertEqual(found, {"frames": [3, 6], "steps": [7, 7], "best": [4, 2], "totals": [8]}, said)
+
+    def test_a_joined_file_has_unique_keys_in_any_case(self):
+        query = "SELECT t.value, c.city FROM t JOIN 'cities.csv' c ON t.user = c.user"
+        self.path("cities.csv", "USER,City\nann,Oslo\n")
+        self.assertEqual(self.values(query), [(3, "Oslo"), (2, "Oslo")])
+        self.path("cities.csv", "user,city\nann,Oslo\nann,Bergen\n")
+        assert_names(self.run_program("run", "q.sql", "t.csv", code=1).stderr, "E241", "`ann`", "several rows")
+
+    def test_orders_other_than_the_time(self):
+        self.assertEqual(self.values("SELECT value, SUM(value) OVER (PARTITION BY user), LAG(value) OVER (ORDER BY value DESC) FROM t"),
+                         [(3, 5, None), (2, 5, 3), (1, 1, 2)])
+        self.assertEqual(self.values("SELECT user, SUM(value) FROM t GROUP BY user QUALIFY ROW_NUMBER() OVER (ORDER BY SUM(value)) = 2"), [("ann", 5)])
+        self.assertEqual(self.values("SELECT DISTINCT UPPER(user) FROM t ORDER BY UPPER(user) DESC LIMIT 1"), [("BO",)])
+
+    def test_a_changelog_has_the_latest_row_of_each_key(self):
+        script = "CREATE TABLE t (id INT PRIMARY KEY NOT ENFORCED, tags ARRAY<INT>) WITH ('connector' = 'postgres-cdc'); SELECT * FROM t"
+        changes = '{"id": 1, "tags": [1]}\n{"id": 2, "tags": null}\n{"id": 1, "tags": [0, 5]}\n{"id": 2, "_op": "delete"}\n'
+        def rows(output, *names):
+            return [tuple(json.loads(line)[name] for name in names) for line in output.splitlines()]
+        self.assertEqual(rows(self.run_program("run", self.path("q.sql", script), self.path("t.jsonl", changes)).stdout, "id", "tags"), [(1, [0, 5])])
+        output, said = self.start("run", "q.sql", "-").process.communicate(changes, timeout=60)
+        self.assertEqual(rows(output, "id", "tags", "_deleted"), [(1, [1], False), (2, None, False), (1, [0, 5], False), (2, None, True)], said)
+
     def test_stream_names_of_several_files(self):
         self.path("a.sql", "CREATE VIEW low AS SELECT user FROM t WHERE value = 1; SELECT * FROM LOW; CREATE VIEW kept AS SELECT * FROM low")
         self.path("b.sql", "SELECT user FROM t LIMIT 1")
