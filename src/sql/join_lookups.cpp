@@ -176,7 +176,7 @@ bool join_file(Chain& left, JoinStep step, const std::function<bool(const Expres
   Chain table(left.scope(), {}, {.node = std::move(file), .at = path.at});
   table.stream().is_table = true;
   table.add("key", std::move(key_columns), path.at);
-  lookup.name = table.stream().name.text;
+  lookup.name = table.stream().name.text += fmt::format(" ({})", path.text);
   add_lookup(left, std::move(lookup), step, std::move(rest));
   return left.scope().is_valid() &&
          (has_key ||

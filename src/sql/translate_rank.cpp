@@ -37,10 +37,8 @@ class RankTranslation {
     // A window keeps only the best rows if it can read their keys as fields.
     std::vector<vpl::Argument> top = nodes::list(nodes::argument(nodes::integer(limit_, at_)));
     for (const SortKey& key : over_.order_by) {
-      if (key.has_nulls_first) {
-        const Expression is_null = operation_of("IS NULL", {key.value});
-        top.push_back(sort_field({operation_of("CASE", {is_null, number_literal(0, at_), number_literal(1, at_)})}));
-      }
+      if (key.has_nulls_first)
+        top.push_back(sort_field({.value = operation_of("IS NULL", {key.value}), .is_descending = true}));
       top.push_back(sort_field(key));
     }
     const std::optional<WindowRole> role = chain_.rows().lineage(bound).window;
@@ -59,8 +57,10 @@ class RankTranslation {
 
   vpl::Argument sort_field(const SortKey& key) {
     RowResolver rows = chain_.rows();
-    const Expression column = chain_.attach({sort_value(key.value, rows, chain_.diagnostics())});
-    vpl::Argument argument = nodes::argument("by", nodes::name(column.path[0].text, at_));
+    const std::string field = chain_.new_field();
+    chain_.add("sql.sort_keys", nodes::list(nodes::argument(field, sort_value(key.value, rows, chain_.diagnostics()))),
+               at_);
+    vpl::Argument argument = nodes::argument("by", nodes::name(field, at_));
     if (key.is_descending) argument.order = vpl::SortOrder::descending;
     return argument;
   }

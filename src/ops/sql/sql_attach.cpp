@@ -7,10 +7,21 @@
 namespace varpulis::ops {
 namespace {
 
+/// `.top` does not order booleans.
+data::ColumnPtr with_booleans_as_numbers(data::ColumnPtr column) {
+  if (column->kind != data::ColumnKind::boolean && column->kind != data::ColumnKind::dynamic) return column;
+  data::ColumnBuilder numbers;
+  for (std::size_t i = 0; i < column->rows; ++i) {
+    const data::Value value = column->value(i);
+    numbers.value(i, value.kind() == data::Kind::boolean ? data::Value::integer(value.is_true() ? 1 : 0) : value);
+  }
+  return numbers.finish(column->rows);
+}
+
 class SqlAttachSpec final : public ColumnAdderSpec, public std::enable_shared_from_this<SqlAttachSpec> {
  public:
-  SqlAttachSpec(std::vector<std::string> names, const std::vector<OutputField>& fields)
-      : ColumnAdderSpec(std::move(names)), fields_("SELECT", fields) {}
+  SqlAttachSpec(std::vector<std::string> names, const std::vector<OutputField>& fields, bool are_sort_keys)
+      : ColumnAdderSpec(std::move(names)), fields_("SELECT", fields), are_sort_keys_(are_sort_keys) {}
 
   [[nodiscard]] std::unique_ptr<catalog::Operator> make() const override {
     return std::make_unique<Attach>(shared_from_this());
@@ -19,7 +30,7 @@ class SqlAttachSpec final : public ColumnAdderSpec, public std::enable_shared_fr
   void collect_fields(catalog::FieldUse& use) const override { fields_.collect_fields(use); }
   [[nodiscard]] std::optional<catalog::CarriedField> carried(std::string_view field) const override {
     const std::optional<catalog::CarriedField> own = fields_.carried(field);
-    return own ? own : ColumnAdderSpec::carried(field);
+    return own && !are_sort_keys_ ? own : ColumnAdderSpec::carried(field);
   }
 
  private:
@@ -28,7 +39,9 @@ class SqlAttachSpec final : public ColumnAdderSpec, public std::enable_shared_fr
     explicit Attach(std::shared_ptr<const SqlAttachSpec> spec) : spec_(std::move(spec)) {}
     void process(const data::Rows& rows, catalog::OperatorContext& context, catalog::Emitter& out) override {
       const data::Rows dense = data::compact(rows);
-      out.emit(spec_->with_columns(dense, spec_->fields_.apply(dense, context)->columns));
+      std::vector<data::ColumnPtr> columns = spec_->fields_.apply(dense, context)->columns;
+      if (spec_->are_sort_keys_) std::ranges::transform(columns, columns.begin(), with_booleans_as_numbers);
+      out.emit(spec_->with_columns(dense, columns));
     }
 
    private:
@@ -36,6 +49,7 @@ class SqlAttachSpec final : public ColumnAdderSpec, public std::enable_shared_fr
   };
 
   Projection fields_;
+  bool are_sort_keys_;
 };
 
 class SqlNumberSpec final : public ColumnAdderSpec, public std::enable_shared_from_this<SqlNumberSpec> {
@@ -69,7 +83,7 @@ catalog::OperatorSpecPtr bind_sql_attach(const catalog::BoundCall& call, Diagnos
   const std::vector<OutputField> fields = output_fields(call.arguments, call.name, diagnostics);
   std::vector<std::string> names(fields.size());
   std::ranges::transform(fields, names.begin(), &OutputField::name);
-  return std::make_shared<SqlAttachSpec>(std::move(names), fields);
+  return std::make_shared<SqlAttachSpec>(std::move(names), fields, call.name == "sql.sort_keys");
 }
 
 catalog::OperatorSpecPtr bind_sql_number(const catalog::BoundCall& call, Diagnostics&) {
@@ -80,6 +94,10 @@ catalog::OperatorSpecPtr bind_sql_number(const catalog::BoundCall& call, Diagnos
 
 catalog::OperatorDescriptor sql_attach_operator() {
   return {.name = "sql.attach", .traits = {.open_arguments = true}, .bind = &bind_sql_attach};
+}
+
+catalog::OperatorDescriptor sql_sort_keys_operator() {
+  return {.name = "sql.sort_keys", .traits = {.open_arguments = true}, .bind = &bind_sql_attach};
 }
 
 catalog::OperatorDescriptor sql_number_operator() {

@@ -214,6 +214,9 @@ class SqlQueries(Program):
         self.path("cities.csv", "user,city\nann,Oslo\nann,Bergen\n")
         assert_names(self.run_program("run", "q.sql", "t.csv", code=1).stderr, "E241", "`ann`", "several rows")
 
+    def test_a_window_ranks_by_booleans(self):
+        self.assertEqual(self.values(f"SELECT user FROM {TUMBLE} QUALIFY ROW_NUMBER() OVER (PARTITION BY window_end ORDER BY value > 2) = 1"), [("bo",), ("ann",)])
+
     def test_orders_other_than_the_time(self):
         self.assertEqual(self.values("SELECT value, SUM(value) OVER (PARTITION BY user), LAG(value) OVER (ORDER BY value DESC) FROM t"),
                          [(3, 5, None), (2, 5, 3), (1, 1, 2)])
