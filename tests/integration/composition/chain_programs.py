@@ -7,7 +7,14 @@ import random
 from chain_later_stages import FUNCTIONS, LaterStages
 from chain_models import Row
 from chain_sql_stages import SqlStages
-from chain_stage import HAVE_UPDATES, KEEP_IDENTITY, LOOKUPS, NEED_FILES, READ_A_FILE, TYPES
+from chain_stage import (
+    HAVE_UPDATES,
+    KEEP_IDENTITY,
+    LOOKUPS,
+    NEED_FILES,
+    READ_A_FILE,
+    TYPES,
+)
 from chain_stages import TABLE, Stages
 from chain_table_stages import TableStages
 

@@ -150,9 +150,10 @@ class SqlStages(TableStages):
                          f"GROUP BY k, {WINDOW}) GROUP BY {WINDOW}")
 
     def sqlgroups(self):
+        """Without an aggregate that depends on order, the updates would not wait for a watermark."""
         def model(rows, end):
-            return [row._replace(v=at + 1, i=max(each.i for each in own[:at + 1])) for own in rows_of_keys(rows) for at, row in enumerate(own)]
-        return Stage("sqlgroups", sql="SELECT k, COUNT(*) AS v, MAX(i) AS i FROM {0} GROUP BY k", model=model)
+            return [row._replace(v=at + 1) for own in rows_of_keys(rows) for at, row in enumerate(own)]
+        return Stage("sqlgroups", sql="SELECT k, COUNT(*) AS v, LAST_VALUE(i) AS i FROM {0} GROUP BY k", model=model)
 
     def sqlfinal(self):
         return Stage("sqlfinal", sql="SELECT k, SUM(v) AS v, MAX(i) AS i FROM {0} GROUP BY k", model=totals(lambda rows: [rows], True))

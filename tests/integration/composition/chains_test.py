@@ -5,7 +5,14 @@ import re
 import subprocess
 
 from chain_checks import CHECKS, Survey
-from chain_programs import FOURTH_SERIES, KINDS, SECOND_SERIES, THIRD_SERIES, make_case, program
+from chain_programs import (
+    FOURTH_SERIES,
+    KINDS,
+    SECOND_SERIES,
+    THIRD_SERIES,
+    make_case,
+    program,
+)
 from program import SLOWDOWN, Program, main
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
