@@ -78,7 +78,9 @@ def check_split(case, engine):
         wanted = None
         # In a file, a later row would expire state that the frontier keeps. Sorting avoids that, if keys are independent.
         can_be_sorted = rows == in_time_order(rows) if stage.base in KEYS_INTERACT else not goes_back(rows)
-        if (stage.base in IGNORE_TIME or can_be_sorted) and not stage.sees_results_when_due(case.stages):
+        # If no row of the only file has the type of a SQL table, all its rows belong to that table.
+        lacks_a_table = stage.sql and len({side for side, _ in rows}) < len(stage.inputs)
+        if (stage.base in IGNORE_TIME or can_be_sorted) and not lacks_a_table and not stage.sees_results_when_due(case.stages):
             events = [(stage.inputs[side], row) for side, row in (rows if stage.base in IGNORE_TIME else in_time_order(rows))]
             wanted = rows_of(stage.name, engine.run(program([stage]), events + [("Clock", case.events[-1][1])]))
         expect_rows("", case.stages, stage, wanted, rows_of(stage.name, outputs))

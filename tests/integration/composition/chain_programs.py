@@ -13,6 +13,7 @@ from chain_stage import (
     LOOKUPS,
     NEED_FILES,
     READ_A_FILE,
+    STATELESS,
     TYPES,
 )
 from chain_stages import TABLE, Stages
@@ -75,6 +76,7 @@ def make_case(seed):
         stage.name, stage.inputs, stage.d = f"S{number}", tuple(inputs), maker.d
         stage.watermark = f".watermark(out_of_order: {bound}ms)" * has_watermark
         stage.bound = bound * has_watermark
+        stage.is_behind_a_watermark = bool(stages) and stages[-1].base in STATELESS and bool(stages[-1].watermark or stages[-1].is_behind_a_watermark)
         stages.append(stage)
     types = [x for x in TYPES if x not in unused] + ["Other"] * (len(unused) == len(TYPES))
     events, step = [], 0

@@ -15,6 +15,11 @@ def rows_of_keys(rows):
     return [[row for _, row in own] for own in of_each_key(rows)]
 
 
+def newest_so_far(rows):
+    """The rows that replace the last row of their key."""
+    return [(side, row) for at, (side, row) in enumerate(rows) if all(row.t >= each.t for _, each in rows[:at] if each.k == row.k)]
+
+
 def sides(rows):
     return [[row for side, row in rows if side == wanted] for wanted in (0, 1)]
 
@@ -114,7 +119,7 @@ class SqlStages(TableStages):
         return Stage("sqlfirst", sql=self.ranked("{0}", "PARTITION BY k, v ORDER BY timestamp", 1), model=lambda rows, end: self.firsts_by_value(rows))
 
     def sqllast(self):
-        return Stage("sqllast", sql=self.ranked("{0}", f"{BY_KEY} DESC", 1), model=lambda rows, end: [row for _, row in rows])
+        return Stage("sqllast", sql=self.ranked("{0}", f"{BY_KEY} DESC", 1), model=lambda rows, end: [row for _, row in newest_so_far(rows)])
 
     def largest(self, kind, source, partition, key):
         def model(rows, end):
@@ -161,6 +166,6 @@ class SqlStages(TableStages):
     def sqlstatus(self):
         """The totals of the latest row of each key, as the stage `totals` has them."""
         def model(rows, end):
-            return [row._replace(k=0) for row in self.totals().model(rows, end)]
+            return [row._replace(k=0) for row in self.totals().model(newest_so_far(rows), end)]
         latest = self.ranked("{0}", f"{BY_KEY} DESC", 1)
         return Stage("sqlstatus", sql=f"SELECT 0 AS k, SUM(v) AS v, MAX(i) AS i FROM ({latest})", model=model)

@@ -6,9 +6,9 @@ STATELESS = {"timer", "enrich", "filter", "merge", "tap", "onerror", "sqlfile", 
 ANSWER_AT_ONCE = {"count", "slidingcount", "previous", "distinct", "throttle", "correlate", "join", "pairs",
                   "rise", "seq", "kleene", "lookback", "limit", "first", "process", "forecast",
                   "each", "cancel", "selection", "skip", "stam", "stepwithin", "stnm", "strict", "subsets",
-                  "scan", "totals", "lookup", "expiring", "deadlineseq", "sqldistinct", "sqlregular", "sqlgroups"}
+                  "scan", "totals", "lookup", "expiring", "deadlineseq", "sqldistinct", "sqlregular", "sqlgroups", "sqllast", "sqlstatus"}
 IN_DUE_ORDER = ANSWER_AT_ONCE | {"outer", "absence", "timeout", "longest", "episode", "deadline"}  # unless they have a watermark
-IGNORE_TIME = {"count", "slidingcount", "previous", "limit", "first", "process", "scan", "totals", "lookup", "sqldistinct", "sqlgroups"}
+IGNORE_TIME = {"count", "slidingcount", "previous", "limit", "first", "process", "scan", "totals", "lookup", "sqldistinct", "sqlgroups", "sqllast", "sqlstatus"}
 MODELS_OF_RISING_TIME = {"distinct", "throttle", "lookback", "cancel", "skip", "stnm", "expiring"}  # undefined if the timestamps of a key go back
 LOOKUPS = {"lookup", "expiring"}  # in a table that their second input fills
 KEYS_INTERACT = {"forecast"}  # all keys train one model
@@ -35,6 +35,7 @@ class Stage:
     name: str = ""
     inputs: tuple = ()
     watermark: str = ""
+    is_behind_a_watermark: bool = False  # with only stateless streams in between, so that a SQL view inherits it
     bound: int = 0  # of the watermark
     d: int = 0  # its duration
 
@@ -44,7 +45,7 @@ class Stage:
 
     @property
     def in_due_order(self):
-        return self.base in IN_DUE_ORDER and not self.watermark
+        return self.base in IN_DUE_ORDER and not self.watermark and not (self.sql and self.is_behind_a_watermark)
 
     def sees_results_when_due(self, stages):
         """A lookup never waits for held rows, so under a watermark their timestamps do not tell what it sees."""
