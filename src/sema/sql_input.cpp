@@ -53,6 +53,7 @@ class SqlInputBinding {
       if (const vpl::StreamDeclaration* const query = query_of(stream)) {
         bind_query(stream, *query);
         const WatermarkBound own = watermark_bound_of(stream);
+        if (own || inherited) inherited = std::max(inherited, bound_after_tables(stream));
         if (inherited > own) add_watermark(stream, *inherited);
         else if (!own) use_event_time(stream);
       }
@@ -71,6 +72,19 @@ class SqlInputBinding {
   [[nodiscard]] const vpl::StreamDeclaration* query_of(const BoundStream& stream) const {
     const auto found = analysis_.declarations.streams.find(stream.name);
     return found != analysis_.declarations.streams.end() && found->second->is_sql ? found->second : nullptr;
+  }
+
+  /// A temporal join waits longer than its tables, so that it follows all their changes with its timestamp.
+  [[nodiscard]] WatermarkBound bound_after_tables(const BoundStream& stream) const {
+    WatermarkBound bound;
+    for (const catalog::BoundOperator& each : stream.operators) {
+      for (const catalog::TableRead& read : each.table_reads) {
+        const auto table = std::ranges::find(analysis_.bound.streams, std::optional(read.table), &BoundStream::table);
+        if (table != analysis_.bound.streams.end())
+          bound = std::max(bound, WatermarkBound(watermark_bound_of(*table).value_or(0) + 1));
+      }
+    }
+    return bound;
   }
 
   void check_read_once(const vpl::Name& source) {

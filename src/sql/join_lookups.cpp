@@ -94,8 +94,8 @@ bool is_read(const Column& column, const JoinStep& step, std::span<const Express
   return found;
 }
 
-/// A row waits until time has passed it, so that it also sees the changes with its own timestamp.
-bool wait_for_changes(Chain& left, const Expression& time, const DeclaredTable& table) {
+/// Under a watermark, a row sees the table as of its own timestamp. sema/sql_input.cpp completes the bound.
+bool wait_for_changes(Chain& left, const Expression& time) {
   const Column column = left.rows().lineage(time);
   if (std::ranges::any_of(column.origins,
                           [](const TableColumn& each) { return each.is_implied && each.name.text == arrival_column; }))
@@ -106,8 +106,7 @@ bool wait_for_changes(Chain& left, const Expression& time, const DeclaredTable& 
   }
   if (!left.use_time(time)) return false;
   if (!left.stream().links.empty()) left.start_stream();
-  left.flow.out_of_order =
-      std::max<std::uint64_t>({left.flow.out_of_order.value_or(0), table.out_of_order.value_or(0), 1});
+  left.flow.out_of_order = left.flow.out_of_order.value_or(0);
   left.use_watermark(time.at);
   return true;
 }
@@ -118,7 +117,7 @@ bool join_stored_table(Chain& left, DeclaredTable& table, JoinStep step) {
   if (!check_preserved_side(left, step.join, "FOR SYSTEM_TIME")) return false;
   left.settle("a join", step.join.at);
   std::optional<Flow> stored = stored_table(left.scope(), table, step.join.right.table.at);
-  if (!stored || !step.join.as_of || !wait_for_changes(left, *step.join.as_of, table)) return false;
+  if (!stored || !step.join.as_of || !wait_for_changes(left, *step.join.as_of)) return false;
   stored->alias = step.alias;
   const RowResolver right(*stored, left.diagnostics());
   JoinCondition condition = JoinAnalysis(left, [&](const Expression& column) {

@@ -91,7 +91,10 @@ class Reorder final : public TimedOperator {
   void finish(OperatorContext& context, Emitter& out) override {
     const std::uint32_t position = std::max<std::uint32_t>(context.epoch.positions, 1) - 1;
     begin_batch({}, context);
-    while (!waiting_.empty()) release_first({.position = position, .deadline = waiting_.first().key.time}, context);
+    // Time never passes the last peers, which follow the results of all deadlines.
+    while (!waiting_.empty())
+      release_first({.position = position, .deadline = delay_ > 0 ? EventTime::max() : waiting_.first().key.time},
+                    context);
     end_batch({}, context, out);
   }
 
