@@ -30,10 +30,19 @@ struct Host {
       : connector(view(host.connector)),
         identity(view(host.identity)),
         egress(host.egress),
-        generation(host.generation) {}
+        generation(host.generation),
+        matches_(host.matches) {}
+  /// Whether the regular expression matches in the name.
+  [[nodiscard]] bool matches(std::string_view pattern, std::string_view name) const {
+    return matches_(text(pattern), text(name));
+  }
+
   std::string connector, identity;
   Egress egress;
   std::uint64_t generation;
+
+ private:
+  bool (*matches_)(varpulis_text pattern, varpulis_text text);
 };
 
 /// Of a sink that has found a higher generation than its own.

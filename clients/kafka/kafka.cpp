@@ -1,4 +1,7 @@
 // Kafka topics as sources and sinks, by librdkafka. A part of its own: varpulis loads it when a connector asks for it.
+#include <algorithm>
+
+#include "client/topic_pattern.h"
 #include "clients/kafka/kafka_sink.h"
 #include "clients/kafka/kafka_source.h"
 #include "clients/kafka/kafka_transactions.h"
@@ -16,10 +19,19 @@ varpulis_result reach(const varpulis_settings* settings, const varpulis_host* ho
   const std::unique_ptr<Client> client = Client::open(given, Host(*host), Client::Use::connection_test, {}, cause);
   if (client == nullptr) return tell(varpulis_never, cause);
   const std::string name = given.get("topic");
-  const Owned<rd_kafka_topic_t> topic(name.empty() ? nullptr : rd_kafka_topic_new(client->get(), name.c_str(), nullptr));
+  const bool is_pattern = client::is_topic_pattern(name);
+  const Owned<rd_kafka_topic_t> topic(
+      name.empty() || is_pattern ? nullptr : rd_kafka_topic_new(client->get(), name.c_str(), nullptr));
   const Owned<const rd_kafka_metadata_t> known = look_up(*client, cause);
   if (known == nullptr) return tell(varpulis_not_now, cause);
   std::string text = "connected to " + std::string(known->orig_broker_name);
+  if (is_pattern) {
+    const auto names = list_topics(*client, cause, answer_ms);
+    if (!names) return tell(varpulis_not_now, cause);
+    const auto count = std::ranges::count_if(*names, [&](const auto& each) { return Host(*host).matches(name, each); });
+    if (count == 0) return tell(varpulis_not_now, text + ", but " + no_matching_topic(name));
+    return tell(varpulis_fine, text + "; the pattern " + name + " matches " + count_of(count, "topic"));
+  }
   for (int i = 0; i < known->topic_cnt; ++i) {
     const rd_kafka_metadata_topic& each = known->topics[i];
     if (each.topic != name) continue;
@@ -39,7 +51,7 @@ constexpr varpulis_connector transactions = {.source = nullptr, .sink = &sink_cl
 }  // namespace
 }  // namespace varpulis::clients::kafka
 
-const varpulis_connector* varpulis_connector_3(varpulis_text type) {
+const varpulis_connector* varpulis_connector_4(varpulis_text type) {
   using namespace varpulis::clients;
   if (view(type) == "kafka") return &kafka::connector;
   if (view(type) == "kafka, packed members") return &kafka::source;

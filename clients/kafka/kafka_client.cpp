@@ -23,13 +23,14 @@ constexpr std::array renamed = {Names{"brokers", "bootstrap.servers"},  Names{"u
                                 Names{"password", "sasl.password"},     Names{"ca_file", "ssl.ca.location"},
                                 Names{"certificate_file", "ssl.certificate.location"}, Names{"key_file", "ssl.key.location"}};
 /// Parameters that librdkafka is not told of, or only by the source or sink.
-constexpr std::array<std::string_view, 25> ours = {"accept_loss",
+constexpr std::array<std::string_view, 26> ours = {"accept_loss",
                                                    "auto_offset_reset",
                                                    "event_type",
                                                    "exactly_once",
                                                    "expect_every",
                                                    "format",
                                                    "group_id",
+                                                   "headers",
                                                    "key",
                                                    "max_ahead",
                                                    "max_delay",

@@ -4,12 +4,34 @@
 #include <charconv>
 #include <chrono>
 
+#include "client/packed_members.h"
+
 namespace varpulis::clients::kafka {
 namespace {
 
 using Clock = std::chrono::steady_clock;
 
 constexpr std::chrono::seconds patience(2);  // since the last answer
+
+/// The library takes the headers over only if it accepts the record.
+rd_kafka_resp_err_t produce_with_headers(Client& client, rd_kafka_topic_t* topic, const varpulis_record& record,
+                                         std::int32_t partition, void* mark) {
+  rd_kafka_headers_t* const headers = rd_kafka_headers_new(1);
+  for (std::string_view rest = view(record.headers); !rest.empty();) {
+    const std::string_view name = client::unpack_text(rest).value_or("");
+    const std::optional<std::string_view> value = client::unpack_text(rest);
+    rd_kafka_header_add(headers, name.data(), std::ssize(name), value ? value->data() : nullptr,
+                        value ? std::ssize(*value) : 0);
+  }
+  // The arguments of the RD_KAFKA_V_ macros, which are not portable C++.
+  const rd_kafka_resp_err_t error = rd_kafka_producev(
+      client.get(), RD_KAFKA_VTYPE_RKT, topic, RD_KAFKA_VTYPE_PARTITION, partition, RD_KAFKA_VTYPE_MSGFLAGS,
+      RD_KAFKA_MSG_F_COPY, RD_KAFKA_VTYPE_VALUE, record.payload.data, record.payload.size, RD_KAFKA_VTYPE_KEY,
+      record.key.size == 0 ? nullptr : record.key.data, record.key.size, RD_KAFKA_VTYPE_HEADERS, headers,
+      RD_KAFKA_VTYPE_OPAQUE, mark, RD_KAFKA_VTYPE_END);
+  if (error != RD_KAFKA_RESP_ERR_NO_ERROR) rd_kafka_headers_destroy(headers);
+  return error;
+}
 
 }  // namespace
 
@@ -19,7 +41,7 @@ bool is_refusal(rd_kafka_resp_err_t error) {
 
 std::string refusal(rd_kafka_resp_err_t error, const varpulis_record& record) {
   if (error == RD_KAFKA_RESP_ERR_INVALID_RECORD || error == RD_KAFKA_RESP_ERR_INVALID_MSG) return rd_kafka_err2str(error);
-  return "a row of " + std::to_string(record.payload.size) +
+  return "a row of " + std::to_string(record.payload.size + record.headers.size) +
          " bytes exceeds the message size limit. Hint: raise `message_max_bytes` on the "
          "connector or `max.message.bytes` on the topic";
 }
@@ -27,6 +49,7 @@ std::string refusal(rd_kafka_resp_err_t error, const varpulis_record& record) {
 rd_kafka_resp_err_t produce(Client& client, const varpulis_record& record, std::int32_t partition, void* mark) {
   rd_kafka_topic_t* const topic = client.topic(view(record.topic));
   if (topic == nullptr) return rd_kafka_last_error();
+  if (record.headers.size > 0) return produce_with_headers(client, topic, record, partition, mark);
   // NOLINTNEXTLINE(cppcoreguidelines-pro-type-const-cast): with F_COPY the library only reads it
   char* const payload = const_cast<char*>(record.payload.data);
   const int result = rd_kafka_produce(topic, partition, RD_KAFKA_MSG_F_COPY, payload, record.payload.size,

@@ -32,13 +32,6 @@ constexpr std::array<std::string_view, 13> of_subscription = {"accept_loss",
                                                               client::changelog_setting,
                                                               client::start_time_setting};
 
-bool read_number(std::string_view text, std::int64_t& number) {
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  return error == std::errc() && end == text.data() + text.size() && number >= 0;
-}
-
-std::string count_of(std::int64_t count, std::string_view thing) { return std::to_string(count) + " " + std::string(thing) + (count == 1 ? "" : "s"); }
-
 void pack_members(std::string& to, const rd_kafka_message_t& message) {
   client::pack_place(to, message.partition, message.offset);
   client::pack_text(to, message.key, message.key_len);
@@ -55,6 +48,13 @@ void pack_members(std::string& to, const rd_kafka_message_t& message) {
 }
 
 }  // namespace
+
+bool read_number(std::string_view text, std::int64_t& number) {
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  return error == std::errc() && end == text.data() + text.size() && number >= 0;
+}
+
+std::string count_of(std::int64_t count, std::string_view thing) { return std::to_string(count) + " " + std::string(thing) + (count == 1 ? "" : "s"); }
 
 std::unique_ptr<Source> Source::open(const std::vector<Settings>& subscriptions, const Host& host, const std::vector<Place>& places, std::string& cause) {
   const auto shared = [](const Settings& subscription) {
@@ -81,9 +81,6 @@ std::unique_ptr<Source> Source::open(const std::vector<Settings>& subscriptions,
     source->look_interval_ = std::chrono::milliseconds(interval);
     source->renewal_interval_ = std::min(source->renewal_interval_, source->look_interval_);
   }
-  for (const Settings& each : subscriptions) {
-    if (!source->add(each, cause)) return nullptr;
-  }
   for (const Place& place : places) {
     std::int64_t offset = 0;
     if (!read_number(place.place, offset)) {
@@ -94,13 +91,8 @@ std::unique_ptr<Source> Source::open(const std::vector<Settings>& subscriptions,
     }
     source->places_[place.part] = offset;
   }
-  for (const std::unique_ptr<Topic>& topic : source->topics_) {
-    const auto is_own = [&](const auto& place) { return place.first.starts_with(topic->name + "/"); };
-    const auto tables = source->places_.find(topic->tables_part());
-    // A new table needs the messages that were read before it existed.
-    if (topic->tables >= 0 && (tables == source->places_.end() || tables->second != topic->tables))
-      std::erase_if(source->places_, is_own);
-    topic->is_known = std::ranges::any_of(source->places_, is_own);
+  for (const Settings& each : subscriptions) {
+    if (!source->subscribe(each, cause)) return nullptr;
   }
   return source;
 }
@@ -147,59 +139,6 @@ Outcome Source::replace_client() {
   return {};
 }
 
-bool Source::add(const Settings& subscription, std::string& cause) {
-  auto topic = std::make_unique<Topic>(Topic{.name = subscription.get("topic"), .handle = nullptr});
-  if (topic->name.empty()) {
-    cause = "missing parameter `topic`. Hint: add `topic: \"...\"` with the topic to read";
-    return false;
-  }
-  if (const std::string text = subscription.get("partition"); !text.empty()) {
-    std::int64_t number = 0;
-    if (!read_number(text, number) || number > INT32_MAX) {
-      cause = "`partition` must be a non-negative 32-bit integer, got " + text;
-      return false;
-    }
-    topic->only = static_cast<std::int32_t>(number);
-  }
-  const std::string reset = subscription.get("auto_offset_reset", "latest");
-  if (reset != "latest" && reset != "earliest") {
-    cause = "`auto_offset_reset` must be latest or earliest, got " + reset;
-    return false;
-  }
-  topic->begins_at_end = reset == "latest";
-  const bool is_changelog = read_number(subscription.get(std::string(client::changelog_setting)), topic->tables);
-  if (!is_changelog || !is_history_)
-    read_number(subscription.get(std::string(client::start_time_setting)), topic->start_ms);
-  if (subscription.get(std::string(client::all_partitions_setting)).empty()) topic->share = share_;
-  topic->accepts_loss = subscription.get("accept_loss") == "true";
-  // Any earlier run with this connector name has committed to the default group.
-  topic->ignores_group = !topic->begins_at_end && subscription.get("group_id").empty() &&
-                         !subscription.get(std::string(client::after_backfill_setting)).empty();
-  if (is_changelog) {
-    topic->begins_at_end = false;
-    topic->ignores_group = true;
-  }
-  const auto known = std::find_if(topics_.begin(), topics_.end(), [&](const std::unique_ptr<Topic>& each) { return each->name == topic->name; });
-  if (known != topics_.end()) {
-    (*known)->ignores_group = (*known)->ignores_group || topic->ignores_group;
-    if ((*known)->only == topic->only && (*known)->begins_at_end == topic->begins_at_end &&
-        (*known)->accepts_loss == topic->accepts_loss && (*known)->start_ms == topic->start_ms &&
-        (*known)->tables == topic->tables && (*known)->share.count == topic->share.count)
-      return true;
-    cause = "topic " + topic->name + " is read by two `.from` clauses of this connector with different parameters" +
-            (is_changelog != ((*known)->tables >= 0) ? ", since only one fills a table" : "") +
-            ". Hint: declare another connector for one of them";
-    return false;
-  }
-  topic->handle.reset(rd_kafka_topic_new(client_->get(), topic->name.c_str(), nullptr));
-  if (topic->handle == nullptr) {
-    cause = topic->name + " is not a valid topic name. Hint: check `topic`";
-    return false;
-  }
-  topics_.push_back(std::move(topic));
-  return true;
-}
-
 Source::~Source() {
   if (messages_ == nullptr) return;
   note_commits(nullptr, answer_ms);
@@ -235,6 +174,7 @@ Outcome Source::poll(std::int64_t wait_ms, const Taker& taker) {
 }
 
 Outcome Source::find_partitions(const Taker& taker, int timeout_ms) {
+  if (Outcome matched = match_patterns(taker, timeout_ms); matched.result != varpulis_fine) return matched;
   std::string cause;
   const Owned<const rd_kafka_metadata_t> known = look_up(*client_, cause, timeout_ms);
   if (known == nullptr) return not_now(cause);
@@ -243,7 +183,7 @@ Outcome Source::find_partitions(const Taker& taker, int timeout_ms) {
   const std::span<const rd_kafka_metadata_topic> answers(known->topics, static_cast<std::size_t>(known->topic_cnt));
   std::vector<Partition> found;
   std::vector<const Topic*> recovered;
-  std::string missing;
+  std::string missing = unmatched_pattern();
   bool has_topic = false;
   for (const std::unique_ptr<Topic>& topic : topics_) {
     const auto answer = std::find_if(answers.begin(), answers.end(), [&](const rd_kafka_metadata_topic& each) { return topic->name == each.topic; });
@@ -256,7 +196,8 @@ Outcome Source::find_partitions(const Taker& taker, int timeout_ms) {
     if (std::exchange(topic->is_unreadable, is_unreadable) && !is_unreadable) recovered.push_back(topic.get());
     std::string trouble;
     if (error == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART)
-      trouble = "unknown topic " + topic->name + ". Hint: create the topic, or correct `topic`";
+      trouble = topic->is_matched ? "topic " + topic->name + " was deleted"
+                                  : "unknown topic " + topic->name + ". Hint: create the topic, or correct `topic`";
     else if (count == 0)
       trouble = "topic " + topic->name + " cannot be read: " + rd_kafka_err2str(error) +
                 ". Hint: check that the topic is available and that this user may read it";
@@ -267,7 +208,8 @@ Outcome Source::find_partitions(const Taker& taker, int timeout_ms) {
     if (!trouble.empty()) {
       // What it will have is new.
       topic->is_known = topic->is_known || error == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART;
-      next_look_ = std::chrono::steady_clock::now() + missing_interval;
+      // Topics of a pattern come and go, so a deleted one must not delay the search for others.
+      if (!topic->is_matched) next_look_ = std::chrono::steady_clock::now() + missing_interval;
       missing = trouble;
       if (!partitions_.empty() && topic->trouble != trouble) taker.tell(trouble);
       if (error == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART && !partitions_.empty() && !topic->is_suspended)
@@ -295,7 +237,10 @@ Outcome Source::find_partitions(const Taker& taker, int timeout_ms) {
   if (Outcome resumed = resume_topics(taker); resumed.result != varpulis_fine) return resumed;
   for (const Partition& each : found) taker.set_state(each.name, varpulis_behind);
   for (const Topic* const topic : recovered) taker.set_state(topic->name, varpulis_closed);
-  if (!has_topic && partitions_.empty() && !missing.empty()) return not_now(missing);
+  if (!has_topic && partitions_.empty() && !missing.empty()) {
+    settle_patterns(taker);
+    return not_now(missing);
+  }
   const bool is_first = partitions_.empty();
   const std::string reads =
       (is_first ? "connected to " + std::string(known->orig_broker_name) + ", reading " : "reading ") +
@@ -310,6 +255,7 @@ Outcome Source::find_partitions(const Taker& taker, int timeout_ms) {
     taker.tell(reads);
     if (is_first && !missing.empty()) taker.tell(missing);
   }
+  settle_patterns(taker);
   const Time now = std::chrono::steady_clock::now();
   if (!update_leaders(answers, taker) || now < watch_leaders_until_)
     next_look_ = std::min(next_look_, now + missing_interval);

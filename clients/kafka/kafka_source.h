@@ -2,6 +2,8 @@
 #include <chrono>
 #include <deque>
 #include <map>
+#include <optional>
+#include <set>
 #include <span>
 
 #include "client/append_times.h"
@@ -11,6 +13,14 @@
 #include "clients/kafka/kafka_prefetch.h"
 
 namespace varpulis::clients::kafka {
+
+/// False unless the text is a non-negative integer.
+bool read_number(std::string_view text, std::int64_t& number);
+/// "1 topic", "2 topics"
+[[nodiscard]] std::string count_of(std::int64_t count, std::string_view thing);
+/// The topics that this user may describe, except Kafka's own. No result: `cause` says why.
+[[nodiscard]] std::optional<std::set<std::string>> list_topics(Client& client, std::string& cause, int timeout_ms);
+[[nodiscard]] std::string no_matching_topic(const std::string& pattern);
 
 /// Messages of topics. How far each partition was read is known to the program, which deals them out: no other group
 /// member changes that.
@@ -27,25 +37,38 @@ class Source {
 
  private:
   using Time = std::chrono::steady_clock::time_point;
-  struct Topic {
-    std::string name;
-    Owned<rd_kafka_topic_t> handle;  // makes the client ask for it
+  /// The parameters of a `.from`.
+  struct Subscription {
+    std::string name;  // of a topic, or a pattern
     std::int32_t only = RD_KAFKA_PARTITION_UA;
     bool begins_at_end = true;       // of what it has when it is read for the first time
     bool accepts_loss = false;
+    bool ignores_group = false;    // when choosing the initial offsets
+    std::int64_t start_ms = 0;     // of `start_time`; 0: there is none
+    std::int64_t tables = -1;      // client::changelog_setting; negative: it fills no table
+    client::TaskShare share = {};  // the partitions to read
+  };
+  struct Topic : Subscription {
+    explicit Topic(const Subscription& subscription) : Subscription(subscription) {}
+
+    Owned<rd_kafka_topic_t> handle;  // makes the client ask for it
+    bool is_matched = false;         // only a pattern selects it
     bool is_known = false;           // partitions that are new from now on are read from their beginning
-    std::string trouble = {};        // that was told
+    std::string trouble;             // that was told
     bool was_missing = false;        // while it was read
     bool is_suspended = false;       // it was missing, and its partitions have not been assigned again
     int partition_count = 0;         // in the latest metadata
     bool is_unreadable = false;      // it may exist, but its metadata is an error
-    bool ignores_group = false;      // when choosing the initial offsets
-    std::int64_t start_ms = 0;       // of `start_time`; 0: there is none
-    std::int64_t tables = -1;        // client::changelog_setting; negative: it fills no table
-    client::TaskShare share = {};    // the partitions to read
 
     /// The name of the place that stores `tables`.
     [[nodiscard]] std::string tables_part() const { return name + "/(tables)"; }
+  };
+  struct Pattern {
+    Subscription subscription;
+    bool has_topic = false;
+
+    /// The name of a place that exists once the first topics have offsets. Later ones are read from their beginning.
+    [[nodiscard]] std::string part() const { return subscription.name + "/"; }
   };
   struct Partition {
     Topic* topic;
@@ -81,7 +104,6 @@ class Source {
   bool open_client(std::string& cause);
   [[nodiscard]] Outcome resize_queues(std::size_t partition_count);
   [[nodiscard]] Outcome replace_client();
-  bool add(const Settings& subscription, std::string& cause);
   [[nodiscard]] Outcome find_partitions(const Taker& taker, int timeout_ms);
   [[nodiscard]] Outcome begin(std::vector<Partition>& found, const Taker& taker);
   [[nodiscard]] Outcome find_begin(std::vector<Partition>& found, const Taker& taker);
@@ -96,6 +118,16 @@ class Source {
   void tell_behind(const Partition& partition, std::int64_t end, const Taker& taker) const;
   void commit();
   void note_commits(const Taker* taker, int wait_ms);
+
+  // kafka_topics.cpp
+  bool subscribe(const Settings& subscription, std::string& cause);
+  /// Returns the existing topic of that name, if any. Null: `cause` says why it cannot be read.
+  Topic* add_topic(const Subscription& wanted, std::string& cause);
+  [[nodiscard]] Outcome match_patterns(const Taker& taker, int timeout_ms);
+  void report_vanished_topics(const std::set<std::string>& existing, const Taker& taker) const;
+  void settle_patterns(const Taker& taker);
+  /// A message about a pattern that has never matched; empty if there is none.
+  [[nodiscard]] std::string unmatched_pattern() const;
 
   // kafka_start_time.cpp
   [[nodiscard]] Outcome seek_start_times(std::vector<Partition>& found, const Taker& taker);
@@ -127,6 +159,8 @@ class Source {
   std::unique_ptr<Client> client_;
   Owned<rd_kafka_queue_t> messages_, commits_;
   std::vector<std::unique_ptr<Topic>> topics_;
+  std::vector<Pattern> patterns_;
+  std::optional<std::set<std::string>> listed_;  // the topics that have been compared with the patterns
   Partitions partitions_;
   Heartbeat heartbeat_;
   bool has_to_look_ = true;

@@ -8,7 +8,9 @@ namespace {
 
 constexpr std::size_t framing_bytes = 16;  // of a record in its batch, rounded up
 
-std::size_t bytes_of(const varpulis_record& record) { return record.key.size + record.payload.size + framing_bytes; }
+std::size_t bytes_of(const varpulis_record& record) {
+  return record.key.size + record.payload.size + record.headers.size + framing_bytes;
+}
 
 std::size_t number_of(const Client& client, const char* option) {
   std::array<char, 32> text{};

@@ -23,6 +23,8 @@ struct varpulis_host {
   varpulis_text identity;         // of the program's state, for ever: by this the other side may know it again; empty: it has none
   const varpulis_egress* egress;  // null: every address and file can be used
   std::uint64_t generation;       // of sinks, as in src/catalog/sink.h
+  /// Whether the regular expression matches in the text. Any thread.
+  bool (*matches)(varpulis_text pattern, varpulis_text text);
 };
 
 enum varpulis_result : int {
@@ -85,6 +87,7 @@ struct varpulis_record {
   varpulis_text topic;    // where it goes, as the parameter `topic` or what the sink has in its place says
   varpulis_text key;      // what belongs together; empty: nothing is said
   varpulis_text payload;  // in the format that the program asks for, mostly a JSON object
+  varpulis_text headers;  // name and value of each, as texts of client/packed_members.h
 };
 
 /// Of last_number(): the other side cannot say it, but knows records that come again by run and number, and drops them.
@@ -115,9 +118,9 @@ struct varpulis_connector {
 };
 
 /// The entry point of such a part: by the connector type, as a part may have several. Null: it has another one. The number counts versions of this header.
-[[gnu::visibility("default")]] const varpulis_connector* varpulis_connector_3(varpulis_text type);
+[[gnu::visibility("default")]] const varpulis_connector* varpulis_connector_4(varpulis_text type);
 }
 
 namespace varpulis::client {
-inline constexpr const char* connector_symbol = "varpulis_connector_3";
+inline constexpr const char* connector_symbol = "varpulis_connector_4";
 }

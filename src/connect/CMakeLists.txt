@@ -1,7 +1,7 @@
 find_package(Threads REQUIRED)
 
 varpulis_left_out(without)
-varpulis_library(connect DEPS catalog client input journal mqtt LINKS Threads::Threads APART mqtt_settings.cpp WITHOUT ${without})
+varpulis_library(connect DEPS catalog client input journal mqtt regex LINKS Threads::Threads APART mqtt_settings.cpp WITHOUT ${without})
 
 # Each file <name>.cpp that defines <name>_connector() is a type.
 file(GLOB sources CONFIGURE_DEPENDS *.cpp)

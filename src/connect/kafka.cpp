@@ -2,6 +2,8 @@
 #include <algorithm>
 
 #include "client/packed_members.h"
+#include "client/topic_pattern.h"
+#include "connect/header_fields.h"
 #include "connect/loaded_connector.h"
 #include "connect/loaded_lookup.h"
 #include "connect/loaded_sink.h"
@@ -10,6 +12,7 @@
 #include "connect/row_format.h"
 #include "connect/schemas/schema_formats.h"
 #include "connect/start_time.h"
+#include "regex/search.h"
 
 namespace varpulis::connect {
 namespace {
@@ -34,8 +37,36 @@ Result<void> check_topic_name(std::string_view name) {
   return {};
 }
 
+bool is_kafka_topic_of(const catalog::ConnectorSettings& subscription, std::string_view topic) {
+  const std::string_view wanted = text_of(subscription, "topic");
+  return client::is_topic_pattern(wanted) ? regex::search(wanted, topic) : wanted == topic;
+}
+
+Result<void> check_source_topic(const catalog::ConnectorSettings& subscription) {
+  const std::string_view topic = text_of(subscription, "topic");
+  std::string fault;
+  if (client::is_topic_pattern(topic)) {
+    if (const std::string error = regex::syntax_error(topic); !error.empty())
+      fault = fmt::format("is not a valid regular expression: {}. Hint: use the syntax of RE2", error);
+  } else if (topic.find_first_of("*+?[(|$") != std::string_view::npos) {
+    fault =
+        R"(is not a valid topic name. Hint: a pattern is a regular expression that starts with `^`, such as "^orders-")";
+  }
+  if (fault.empty()) return {};
+  return Error(ErrorCode::invalid_argument, fmt::format("`topic` \"{}\" {}", topic, fault));
+}
+
+Result<void> check_kafka_sink(const catalog::ConnectorSettings& settings) {
+  VARPULIS_CHECK(row_writer(settings));
+  if (const std::string_view topic = text_of(settings, "topic"); client::is_topic_pattern(topic))
+    return Error(ErrorCode::invalid_argument,
+                 fmt::format("cannot write to the topic pattern \"{}\". Hint: name one topic in `.to`", topic));
+  return HeaderFields::check(settings);
+}
+
 Result<std::unique_ptr<catalog::Source>> open_kafka_source(const std::vector<catalog::ConnectorSettings>& subscriptions,
                                                            const catalog::SourceHost& host) {
+  for (const catalog::ConnectorSettings& each : subscriptions) VARPULIS_CHECK(check_source_topic(each));
   // By a name of its own, so that a program that cannot read client/packed_members.h never gets them.
   std::vector<catalog::ConnectorSettings> chosen = subscriptions;
   chosen.front().type = "kafka, packed members";
@@ -50,26 +81,27 @@ std::uint64_t kafka_offset_after(const catalog::SourceMessage& message) {
 
 constexpr catalog::SourceSupport sources = {
     .open = &open_kafka_source,
-    .matches = [](const catalog::ConnectorSettings& subscription,
-                  std::string_view topic) { return text_of(subscription, "topic") == topic; },
+    .matches = &is_kafka_topic_of,
     .recurrence =
         [](const catalog::ConnectorSettings& /*subscription*/) { return catalog::Recurrence::from_every_place; },
     .offset_after = &kafka_offset_after,
 };
 constexpr catalog::SinkSupport sinks = {
     .target = &target_of_loaded,
-    .open = [](const catalog::ConnectorSettings& settings, const catalog::SinkHost& host) {
+    .open = [](const catalog::ConnectorSettings& settings,
+               const catalog::SinkHost& host) -> Result<std::unique_ptr<catalog::Sink>> {
+      VARPULIS_CHECK(check_kafka_sink(settings));  // `${...}` is resolved only now
       // The part has a sink for each way, since only transactions keep numbers.
       catalog::ConnectorSettings chosen = settings;
       if (is_exactly_once(settings)) chosen.type = "kafka, exactly once";
       return open_loaded_sink(part, chosen, host);
     },
     .batch_bytes = 64U << 10U,
-    .delivery = [](const catalog::ConnectorSettings& settings) { return is_exactly_once(settings) ? catalog::Delivery::can_go_back : catalog::Delivery::confirmed; },
-    .check = [](const catalog::ConnectorSettings& settings) -> Result<void> {
-      VARPULIS_CHECK(row_writer(settings));
-      return {};
-    },
+    .delivery =
+        [](const catalog::ConnectorSettings& settings) {
+          return is_exactly_once(settings) ? catalog::Delivery::can_go_back : catalog::Delivery::confirmed;
+        },
+    .check = &check_kafka_sink,
     .check_stream_as_topic = &check_topic_name,
 };
 
@@ -83,7 +115,9 @@ catalog::ConnectorDescriptor kafka_connector() {
       .parameters =
           {required(
                setting("brokers", ParameterKind::names, "Broker addresses, as an array or a comma-separated string.")),
-           required(anywhere("topic", ParameterKind::text, "Topic name. Default for `.to`: the name of the stream.")),
+           required(anywhere("topic", ParameterKind::text,
+                             "Topic name. In `.from`, a value that starts with `^` is a regular expression. Default "
+                             "for `.to`: the name of the stream.")),
            source_only("group_id", ParameterKind::text,
                        "Consumer group to which offsets are committed for monitoring. Default: "
                        "`varpulis-<name>`."),
@@ -99,6 +133,8 @@ catalog::ConnectorDescriptor kafka_connector() {
                        "Resume with the remaining messages if the broker has deleted unread "
                        "ones. Default: the pipeline stops with an error."),
            sink_only("key", ParameterKind::text, "Field to use as the record key. Default: the event type."),
+           sink_only("headers", ParameterKind::names,
+                     "Fields to send as headers instead of in the payload. A map gives a header for each entry."),
            sink_only("format", ParameterKind::text, format_summary),
            sink_only("batch_size", ParameterKind::integer, "Batch size in bytes. Default: 65536."),
            sink_only("linger_ms", ParameterKind::integer,
@@ -128,12 +164,14 @@ catalog::ConnectorDescriptor kafka_connector() {
            setting("*", ParameterKind::text,
                    "Any other librdkafka option, with `_` instead of `.`: `fetch_min_bytes: 1000`.")},
       // `*` stands for options of the library, which the plugin rejects if egress is restricted.
-      .plain_texts = {"group_id", "partitioned_by", "auto_offset_reset", "key", "compression_type", "transactional_id",
-                      "security_protocol", "sasl_mechanism", "*"},
+      .plain_texts = {"group_id", "partitioned_by", "auto_offset_reset", "key", "headers", "compression_type",
+                      "transactional_id", "security_protocol", "sasl_mechanism", "*"},
       .summary = "Kafka topics: events as JSON records.",
       .example = "connector Log = kafka(brokers: [\"a:9092\", \"b:9092\"], topic: \"readings\")",
-      .test = [](const catalog::ConnectorSettings& settings,
-                 catalog::ConnectorUse /*use*/) { return reach_by_part(part, without_schema_parameters(settings)); },
+      .test = [](const catalog::ConnectorSettings& settings, catalog::ConnectorUse use) -> Result<std::string> {
+        VARPULIS_CHECK(use == catalog::ConnectorUse::sink ? Result<void>() : check_source_topic(settings));
+        return reach_by_part(part, without_schema_parameters(settings));
+      },
   };
   return with_schema_formats<sources, sinks>(std::move(descriptor));
 }

@@ -5,6 +5,7 @@
 #include "connect/loaded_lookup.h"
 #include "connect/lookup_egress.h"
 #include "data/text.h"
+#include "regex/search.h"
 
 namespace varpulis::connect {
 
@@ -17,7 +18,7 @@ Result<const varpulis_connector*> load_connector(std::string_view part, std::str
             loaded.error().message(),
             "put this release's plugin next to the executable or in ../lib/varpulis, and install its client library"));
   void* const entry = *loaded;
-  const varpulis_connector* const connector = reinterpret_cast<decltype(&varpulis_connector_3)>(entry)(part_text(type));
+  const varpulis_connector* const connector = reinterpret_cast<decltype(&varpulis_connector_4)>(entry)(part_text(type));
   if (connector == nullptr)
     return Error(ErrorCode::unsupported,
                  fmt::format("plugin varpulis_{}.so belongs to another release and has no "
@@ -44,7 +45,10 @@ PartSettings::PartSettings(const std::vector<catalog::ConnectorSettings>& settin
   host_ = {.connector = part_text(connector_),
            .identity = part_text(identity_),
            .egress = egress_.get(),
-           .generation = generation};
+           .generation = generation,
+           .matches = [](varpulis_text pattern, varpulis_text text) {
+             return regex::search(text_of(pattern), text_of(text));
+           }};
 }
 
 Result<std::string> reach_by_part(std::string_view part, const catalog::ConnectorSettings& settings) {

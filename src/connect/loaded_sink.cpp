@@ -63,7 +63,10 @@ class LoadedSink final : public catalog::Sink {
     return {};
   }
 
-  void encode(const data::Rows& rows, std::size_t begin, std::size_t count, std::string& lines) override { rows_.write(rows, begin, count, lines); }
+  void encode(const data::Rows& rows, std::size_t begin, std::size_t count, std::string& lines) override {
+    rows_.write(rows, begin, count, lines);
+    for (const std::string& note : rows_.notes_on(rows)) add_note(note);
+  }
   Result<SinkAnswer> write(const catalog::SinkRecords& records) override {
     if (!thread_.joinable()) thread_ = std::thread([this] { work(); });
     const MutexLock lock(mutex_);
@@ -224,14 +227,18 @@ class LoadedSink final : public catalog::Sink {
     }
     // Without the lock: the program adds blocks behind these, which stay where they are until they are settled.
     records_.clear();
+    lines_.clear();
     unescaped_.clear();
     for (std::string_view rest : texts) {
       while (!rest.empty() && records_.size() < client_.records_max) {
         const std::string_view line = rest.substr(0, rest.find('\n'));
         rest.remove_prefix(line.size() + 1);
         const AddressedRows::Record record = rows_.read(line, unescaped_);
-        records_.push_back(
-            {.topic = part_text(record.topic), .key = part_text(record.key), .payload = part_text(record.text)});
+        lines_.push_back(line);
+        records_.push_back({.topic = part_text(record.topic),
+                            .key = part_text(record.key),
+                            .payload = part_text(record.text),
+                            .headers = part_text(AddressedRows::packed_headers(record, unescaped_))});
       }
     }
     return first;
@@ -246,7 +253,8 @@ class LoadedSink final : public catalog::Sink {
     std::size_t taken = 0;
     const varpulis_result result = client_.send(sink_, records_.data(), records_.size(), first, &taken, &take_into, &cause);
     if (result == varpulis_fine && taken < records_.size()) {
-      std::vector<catalog::Refusal> refused{{.record = std::string(text_of(records_[taken].payload)), .cause = cause}};
+      std::vector<catalog::Refusal> refused{
+          {.record = rows_.dead_letter(rows_.read(lines_[taken], unescaped_)), .cause = cause}};
       settle(taken + 1, std::move(refused));
     } else if (taken > 0) {
       settle(taken, {});
@@ -319,6 +327,7 @@ class LoadedSink final : public catalog::Sink {
 
   // Of the thread.
   std::vector<varpulis_record> records_;
+  std::vector<std::string_view> lines_;  // of records_
   std::deque<std::string> unescaped_;
   bool is_numbered_ = false;         // it is known what the other side has
   bool stores_numbers_ = false;      // the destination reports its last number

@@ -31,15 +31,16 @@ class EscapedRows final : public codec::OutputWriter {
   std::string packed_;
 };
 
-/// Those of the parameter `columns`: a list, or names with commas between.
-std::vector<std::string> columns_of(const catalog::ConnectorSettings& settings) {
+}  // namespace
+
+std::vector<std::string> listed_names(const catalog::ConnectorSettings& settings, std::string_view parameter) {
   std::vector<std::string> columns;
-  const data::Value* const value = settings.find("columns");
+  const data::Value* const value = settings.find(parameter);
   if (value != nullptr && value->kind() == data::Kind::array) {
     for (const data::Value& name : value->as_array()) columns.push_back(data::display(name));
     return columns;
   }
-  std::string_view names = text_of(settings, "columns");
+  std::string_view names = text_of(settings, parameter);
   while (!names.empty()) {
     const std::string_view name = names.substr(0, names.find(','));
     names.remove_prefix(std::min(names.size(), name.size() + 1));
@@ -48,8 +49,6 @@ std::vector<std::string> columns_of(const catalog::ConnectorSettings& settings) 
   }
   return columns;
 }
-
-}  // namespace
 
 void append_payload(std::string& lines, std::string_view payload) {
   if (payload.find('\n') == std::string_view::npos && !payload.starts_with(escaped_mark)) {
@@ -90,7 +89,7 @@ Result<std::unique_ptr<codec::OutputWriter>> row_writer(const catalog::Connector
         ErrorCode::unsupported,
         fmt::format("this connector type cannot write the format {}. Hint: use json, or a message broker such as kafka",
                     format->name));
-  const std::vector<std::string> columns = columns_of(settings);
+  const std::vector<std::string> columns = listed_names(settings, "columns");
   if (columns.empty() && format->supports(codec::FormatOption::columns))
     return Error(
         ErrorCode::invalid_argument,

@@ -4,12 +4,16 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "catalog/connector.h"
 #include "codec/writer.h"
 
 namespace varpulis::connect {
 
+/// The value of a parameter that is a list, or names with commas between them.
+[[nodiscard]] std::vector<std::string> listed_names(const catalog::ConnectorSettings& settings,
+                                                    std::string_view parameter);
 /// JSON by default. Null: no format of that name can be written.
 [[nodiscard]] const codec::FormatDescriptor* row_format(const catalog::ConnectorSettings& settings);
 /// For connectors that send a message for each row. A row is a

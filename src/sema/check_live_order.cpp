@@ -2,12 +2,13 @@
 
 #include <algorithm>
 
+#include "catalog/connector.h"
 #include "data/text.h"
 
 namespace varpulis::sema {
 namespace {
 
-constexpr std::string_view racing_sources = "W224", sink_without_key = "W225";
+constexpr std::string_view racing_sources = "W224", sink_without_key = "W225", sink_matches_source = "W232";
 
 /// Equal for two `.from` that read the same messages.
 std::string source_identity(const BoundSource& source) {
@@ -109,11 +110,37 @@ void check_sink_key(Analysis& analysis, const BoundSink& sink) {
       .help = fmt::format("add `{}` with the field whose rows must stay in order, such as a customer ID", option);
 }
 
+/// A wildcard that also selects the topic of a sink makes the program read its own results.
+void check_feedback(Analysis& analysis, const BoundSink& sink) {
+  const auto topic = std::ranges::find(sink.parameters, "topic", &data::Map::Entry::first);
+  if (topic == sink.parameters.end() || (sink.type != "kafka" && sink.type != "mqtt" && sink.type != "nats")) return;
+  const std::string name = data::display(topic->second);
+  const auto matches = analysis.catalog.connector(sink.type)->sources->matches;
+  for (const BoundSource& source : analysis.bound.sources) {
+    const catalog::ConnectorSettings settings{
+        .connector = source.connector, .type = source.type, .parameters = source.parameters};
+    const data::Value* const pattern = settings.find("topic");
+    if (source.connector != sink.connector || pattern == nullptr || data::display(*pattern) == name ||
+        !matches(settings, name))
+      continue;
+    Diagnostic& found =
+        analysis.warning(sink_matches_source, sink.at,
+                         fmt::format(R"(topic "{}" matches the pattern "{}", so the program reads its own results)",
+                                     name, data::display(*pattern)));
+    found.labels.push_back({.at = source.at, .message = "read here"});
+    found.help = "narrow the pattern, or write to a topic that it does not match";
+    return;
+  }
+}
+
 }  // namespace
 
 void check_live_order(Analysis& analysis) {
   if (analysis.options.purpose != Purpose::check || analysis.diagnostics.has_errors()) return;
-  for (const BoundSink& sink : analysis.bound.sinks) check_sink_key(analysis, sink);
+  for (const BoundSink& sink : analysis.bound.sinks) {
+    check_sink_key(analysis, sink);
+    check_feedback(analysis, sink);
+  }
   if (analysis.bound.sources.size() < 2) return;
   SourceRaces races(analysis);
   for (const BoundStream& stream : analysis.bound.streams) races.check(stream);

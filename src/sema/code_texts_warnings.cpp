@@ -309,6 +309,14 @@ constexpr CodeDescription texts[] = {
      "key. The other\n"
      "rows are not affected. For a table from Kafka, the warning means that tombstones cannot be applied.",
      "", ""},
+    {"W232", "a program reads its own results",
+     "The topic of a `.to` matches a wildcard or pattern in a `.from` of the same connector. Each result returns as "
+     "an\n"
+     "input event, and may produce further results without end.",
+     "connector Log = kafka(brokers: \"localhost:9092\", key: \"id\")\n"
+     "stream Large = Order.from(Log, topic: \"^orders-\") .to(Log, topic: \"orders-large\")",
+     "connector Log = kafka(brokers: \"localhost:9092\", key: \"id\")\n"
+     "stream Large = Order.from(Log, topic: \"^orders-\") .to(Log, topic: \"large-orders\")"},
     {"W270", "misleading SQL",
      "The query is valid, but probably does not mean what it appears to. For example, CLASSIFIER() returns the names\n"
      "of unquoted pattern variables in upper case, so it never equals 'high'. The hint shows the form that works.",

@@ -63,19 +63,35 @@ class ConnectorMapping {
   void map_kafka(bool is_upsert) {
     declare("kafka");
     require("properties.bootstrap.servers", "brokers");
-    require("topic", "topic");
-    result_.topic = take("topic");
-    if (result_.topic.find(';') != std::string::npos) prevent("a list of topics is not supported");
+    map_topic();
     if (is_upsert && table_.primary_key.empty()) prevent("upsert-kafka needs a PRIMARY KEY");
     map_security();
     map_message_format();
     map_key(is_upsert);
     copy("properties.client.id", "client_id");
     if (is_source_) return map_consumer(is_upsert);
+    map_headers();
     copy("properties.compression.type", "compression_type");
     copy("sink.transactional-id-prefix", "transactional_id");
     if (take("sink.delivery-guarantee") == "exactly-once" || take("sink.semantic") == "exactly-once")
       set("exactly_once", nodes::boolean(true, at_));
+  }
+
+  void map_topic() {
+    if (is_source_ && option_of(table_, "topic").empty() && !option_of(table_, "topic-pattern").empty()) {
+      result_.topic = fmt::format("^(?:{})$", take("topic-pattern"));  // Flink matches the whole name
+      return set("topic", result_.topic);
+    }
+    require("topic", "topic");
+    result_.topic = take("topic");
+    if (result_.topic.find(';') != std::string::npos) prevent("a list of topics is not supported; use 'topic-pattern'");
+  }
+
+  void map_headers() {
+    for (const ColumnDefinition& column : table_.columns) {
+      if (column.kind == ColumnDefinition::Kind::metadata && column.metadata_key == "headers" && !column.is_virtual)
+        return set("headers", column.name.text);
+    }
   }
 
   void map_security() {

@@ -62,8 +62,13 @@ class SchemaSink final : public catalog::Sink {
     return durable + rejected_;
   }
   [[nodiscard]] std::vector<catalog::Refusal> take_refusals() override {
-    for (const catalog::Refusal& each : inner_->take_refusals())
-      refusals_.push_back({JsonObject().set(encoded_member, to_base64(each.record)).text(), each.cause});
+    for (const catalog::Refusal& each : inner_->take_refusals()) {
+      std::deque<std::string> unescaped;
+      AddressedRows::Record record = addresses_.from_dead_letter(each.record, unescaped);
+      const std::string encoded = JsonObject().set(encoded_member, to_base64(record.text)).text();
+      record.text = encoded;
+      refusals_.push_back({addresses_.dead_letter(record), each.cause});
+    }
     return std::exchange(refusals_, {});
   }
   [[nodiscard]] std::string state() const override {
@@ -132,10 +137,11 @@ class SchemaSink final : public catalog::Sink {
       const Result<std::string> payload = payload_for(record);
       if (!payload) {
         piece.error = payload.error();
-        piece.row = record.text;
+        piece.row = addresses_.dead_letter(record);
         break;
       }
-      AddressedRows::append({.topic = record.topic, .key = record.key, .text = *payload}, piece.lines);
+      AddressedRows::append({.topic = record.topic, .key = record.key, .text = *payload, .headers = record.headers},
+                            piece.lines);
     }
     return piece;
   }

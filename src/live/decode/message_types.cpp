@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "catalog/table.h"
+#include "client/topic_pattern.h"
 #include "codec/padding.h"
 #include "data/text.h"
 #include "formats/json/type_member.h"
@@ -29,6 +30,13 @@ Result<MessageReadingPtr> reading_of(const InputSpec& input, const catalog::Conn
       ErrorCode::unsupported,
       fmt::format("connector {}: the type {} does not support schemas. Hint: use a message broker, such as kafka",
                   subscription.connector, subscription.type));
+}
+
+/// The topics of a Kafka pattern are not known when the program is checked, so their names may be a coincidence.
+bool has_one_type(const catalog::ConnectorSettings& subscription) {
+  const data::Value *const topic = subscription.find("topic"), *const type_field = subscription.find("type_field");
+  return subscription.type == "kafka" && topic != nullptr && client::is_topic_pattern(data::display(*topic)) &&
+         type_field != nullptr && data::display(*type_field) == "none";
 }
 
 }  // namespace
@@ -134,7 +142,8 @@ MessageTypes::List MessageTypes::of_topic(const InputSpec& input, std::string_vi
   const auto matches = input.type->sources->matches;
   for (std::size_t i = 0; i < declared.size(); ++i) {
     if (matches != nullptr && !matches(input.subscriptions[i], topic)) continue;
-    MessageType* const type = is_named ? &of_source(last, declared[i].reading) : declared[i].type;
+    const bool is_renamed = is_named && !has_one_type(input.subscriptions[i]);
+    MessageType* const type = is_renamed ? &of_source(last, declared[i].reading) : declared[i].type;
     if (std::ranges::find(types, type) == types.end()) types.push_back(type);
   }
   if (types.empty()) types.push_back(declared.front().type);

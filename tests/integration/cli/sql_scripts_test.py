@@ -239,6 +239,23 @@ class Connectors(Scripts):
             self.assertEqual([(row["event_type"], row["half"]) for row in server.inject(program, "t", n=3)], [("u", 1.5)])
 
     @unittest.skipIf(not IS_HERE, MISSING)
+    def test_kafka_from_a_topic_pattern_with_headers(self):
+        topics = Topics(self)
+        sink, port = topics.create("output"), topics.broker.port
+        # The pattern must match the whole name, and the name of the other table does not select that table.
+        for name, km in (("in.north", 1), ("in.copies", 2), ("in.north2", 3)):
+            topics.client.publish(topics.create(name), [json.dumps({"km": km})], headers=[("trace", name)])
+        reading = kafka(port, f"{topics.group}-in[.][a-z]+", "'scan.startup.mode' = 'earliest-offset'").replace("'topic'", "'topic-pattern'")
+        self.serve(f"""CREATE TABLE trips (km INT, headers MAP<STRING, BYTES> METADATA) {reading}
+          CREATE TABLE copies (km INT, meta MAP<STRING, BYTES> METADATA FROM 'headers') {kafka(port, sink)}
+          INSERT INTO copies SELECT km, headers FROM trips""")
+        reader = KafkaReader(port, sink)
+        self.addCleanup(reader.close)
+        wait_until(lambda: len(reader.read()) >= 2, lambda: self.text("log"))
+        found = [(json.loads(record.value()), record.headers()) for record in reader.read()]
+        self.assertEqual(sorted((row["km"], "meta" in row, headers) for row, headers in found),
+                         [(1, False, [("trace", b"in.north")]), (2, False, [("trace", b"in.copies")])])
+
     def test_kafka_from_two_partitions_to_a_keyed_topic(self):
         topics = Topics(self, partitions=2)
         source, sink, port = topics.create("input"), topics.create("output", 1), topics.broker.port

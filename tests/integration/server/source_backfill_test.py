@@ -370,6 +370,17 @@ class Kafka(Shop):
         self.assertEqual(self.rows("Seen")[0]["id"], 900)
         wait_until(lambda: sum(self.client.offsets("rules" + self.topic, self.topic, 6)) == 950, "the offsets of the group")
 
+    def test_a_topic_pattern(self):
+        self.pay_history(300)
+        server = Machine(self, "state", *ALLOW)
+        old, new = (text.replace('"{pays}"', '"^{pays}"') for text in (OLD, OLD + WEEK))
+        self.assertIn("250 events", server.command("deploy", self.rules(old), "--backfill-from", stamp(self.events[50]["at"])).stdout)
+        self.assertIn("Backfill: Week from", server.command("deploy", self.rules(new), "--backfill-from", "7d").stdout)
+        self.topic += "-later"
+        self.client.make_topic(self.topic, 6, retention_ms="-1")
+        self.pay_now(50)
+        self.assert_weekly_totals(300)
+
     def test_a_backfill_commits_no_offsets(self):
         self.pay_history(900)
         server = Machine(self, "state", *ALLOW)
