@@ -184,12 +184,12 @@ class Deployed(WithTopics):
         self.check()
 
     def test_tasks_share_new_topics_across_a_failover(self):
+        cluster = Cluster(self)
         for name, options in (("shuffled", ""), ("own", ', partitioned_by: "id"')):
             with self.subTest(name):
                 self.pattern = f"^{self.topics.group}-{name}-"
                 first = self.topics.create(f"{name}-a")
                 self.send(first)
-                cluster = Cluster(self) if name == "shuffled" else cluster
                 rules = self.copy(EARLIEST + options).replace(".emit", ".partition_by(id) .window(1) .aggregate(id: last(id), topic: last(_topic)) .emit")
                 cluster.command("deploy", self.path(f"{name}.vpl", rules.replace("origin: _topic", "origin: topic")), "--partitions", "2")
                 self.check()
