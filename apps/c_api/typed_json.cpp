@@ -78,8 +78,9 @@ class TypedJsonParser final : public codec::LogFormat {
     padded_.assign(line).append(codec::Input::padding, '\0');
     codec::JsonScanner scanner(options_.limits, record.counts);
     scanner.at = padded_.data();
+    scanner.reads_annotations = true;
     scanner.skip_space();
-    if (*scanner.at == '{' && codec::is_utf8(line) && scanner.value(object_, 0)) {
+    if (*scanner.at == '{' && codec::is_utf8(line) && scanner.value(object_, 0) && object_.kind() == data::Kind::map) {
       scanner.skip_space();
       if (scanner.at == padded_.data() + line.size()) return true;
     }

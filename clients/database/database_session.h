@@ -124,10 +124,12 @@ varpulis_result reach_database(const varpulis_settings* settings, const varpulis
 [[nodiscard]] inline Json annotated(ColumnKind kind, Json cell) {
   if (!cell.is_string()) return cell;
   if (kind == ColumnKind::time) return {{"$varpulis", "time"}, {"value", std::move(cell)}};
-  // Wide integers are documented as plain strings.
   const auto& digits = cell.get_ref<const std::string&>();
-  if (kind != ColumnKind::real || digits.find('.') == std::string::npos) return cell;
-  return {{"$varpulis", real_cell(digits)}, {"value", digits}};
+  double number = 0;
+  if (kind != ColumnKind::real || !read_number(digits, number)) return cell;
+  // Wide integers are documented as plain strings, unless a float holds them.
+  if (digits.find('.') == std::string::npos && !has_digits(number, digits)) return cell;
+  return {{"$varpulis", number}, {"value", digits}};
 }
 
 /// A row as an event of that type, whatever its columns are called. The decoder takes the fields from an object `data`, if there is one: so a column of

@@ -39,8 +39,15 @@ inline Json real_cell(std::string_view text) {
   return read_number(text, number) && std::isfinite(number) ? Json(number) : Json(nullptr);
 }
 
-/// A decimal number is a float if that reads back as the same number; else a whole one is an int, or a text beyond 64 bits, and one with a
-/// fraction a text. `has_scale`: the column says how many places there are; without that they are those of a division, and the
+/// Whether a float has exactly these digits, which have no zeros at the end of a fraction.
+inline bool has_digits(double number, std::string_view digits) {
+  char buffer[400];  // the longest float has 309 digits before the point
+  const auto [end, error] = std::to_chars(buffer, buffer + sizeof buffer, number, std::chars_format::fixed);
+  return error == std::errc() && std::string_view(buffer, end) == digits;
+}
+
+/// A whole decimal number from 2^53 is an int, or a text beyond 64 bits. Any other is a float if that reads back as the same number, and
+/// else a text. `has_scale`: the column says how many places there are; without that they are those of a division, and the
 /// nearest float will do as long as it keeps what is before the point.
 inline Json decimal_cell(std::string_view text, bool has_scale) {
   constexpr double exact_max = 9'007'199'254'740'992;  // 2^53
@@ -53,11 +60,8 @@ inline Json decimal_cell(std::string_view text, bool has_scale) {
   double number = 0;
   if (!read_number(text, number) || !std::isfinite(number)) return nullptr;  // NaN and Infinity of PostgreSQL
   const std::string_view digits = shortened(text);
-  char buffer[400];  // the longest float has 309 digits before the point
-  const auto [end, error] = std::to_chars(buffer, buffer + sizeof buffer, number, std::chars_format::fixed);
-  if (error == std::errc() && shortened({buffer, end}) == digits) return number;
-  if (digits.find('.') == std::string_view::npos) return integer_cell(digits);
-  if (!has_scale && std::abs(number) < exact_max) return number;
+  if (digits.find('.') == std::string_view::npos && std::abs(number) >= exact_max) return integer_cell(digits);
+  if (has_digits(number, digits) || (!has_scale && std::abs(number) < exact_max)) return number;
   return text;
 }
 

@@ -74,12 +74,19 @@ class Encoder:
         if isinstance(value, uuid.UUID):
             return str(value)
         if isinstance(value, decimal.Decimal):
-            return self._finite(float(value))
+            return self._decimal(value)
         if isinstance(value, Mapping):
             return dict(value)
         if (numpy := sys.modules.get("numpy")) and isinstance(value, numpy.generic | numpy.ndarray):
             return self._from_numpy(value)
         raise TypeError(f"the type {type(value).__name__} is not supported. Hint: convert the value to a string")
+
+    def _decimal(self, value: decimal.Decimal) -> object:
+        nearest = float(value)
+        # From 2**53, floats merge neighboring whole numbers.
+        if not 2**53 <= abs(nearest) < math.inf or value != (whole := int(value)):
+            return self._finite(nearest)
+        return whole if -2**63 <= whole < 2**63 else {"$varpulis": nearest, "value": str(whole)}
 
     def _duration(self, ns: int) -> object:
         return {_DURATION: ns} if self._typed and ns >= 0 else ns

@@ -130,6 +130,11 @@ class PostgreSqlTest(Database, Program):
                         "WHERE $1 = 'ann'"),
             [123456789012345678, "123456789012345678901", "12345678901234567.89", 12.5, 10 / 3, 0.1, 9007199254740993, 1, None])
 
+    def test_whole_decimals_keep_their_digits_at_any_scale(self) -> None:
+        numbers = [5, 2**53, 2**53 + 1, 10**18, 2**64, 2**64 + 1]
+        columns = ", ".join(f"{each}::numeric(38, 10) AS c{i}" for i, each in enumerate(numbers))
+        self.assertEqual([str(each) for each in self.answer(f"SELECT {columns} WHERE $1 = 'ann'")], ["5.0", *map(str, numbers[1:])])
+
     def test_slices(self) -> None:
         self.assertEqual(self.answer("SELECT (ARRAY['x', 'y', 'z'])[1:2]::text AS c0 WHERE $1 = 'ann'"), ["{x,y}"])
 

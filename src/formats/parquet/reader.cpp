@@ -1,5 +1,7 @@
 #include "formats/parquet/reader.h"
 
+#include <cmath>
+
 #include "data/amount.h"
 #include "formats/parquet/assembly.h"
 #include "formats/parquet/duration_columns.h"
@@ -121,6 +123,8 @@ data::Value statistics_bound(const codec::ArrowField& field, PhysicalType type, 
                          type == PhysicalType::float64;
   if (!is_number || bytes->size() != field.width) return {};
   const data::Value bound = codec::arrow_scalar(field, &bytes->front(), 0);
+  // Beyond 2^53, a fraction can be rounded past a whole number, which is exact.
+  if (field.scale != 0 && std::abs(data::for_calculation(bound).as_double()) >= 0x1p53) return {};
   return data::for_calculation(bound);  // of a wide integer, the float with which constants are compared
 }
 

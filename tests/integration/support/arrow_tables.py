@@ -84,7 +84,7 @@ def expected_plain(value):
         except UnicodeDecodeError:
             return base64.b64encode(value).decode()
     if isinstance(value, Decimal):
-        value = int(value) if value.as_tuple().exponent == 0 else float(value)
+        value = int(value) if value.as_tuple().exponent == 0 or (abs(int(value)) >= 2**53 and value == int(value)) else float(value)
     if isinstance(value, float):
         return value if math.isfinite(value) else None
     if isinstance(value, int):

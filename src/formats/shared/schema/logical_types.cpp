@@ -48,7 +48,10 @@ void set_time(Cell& cell, std::int64_t count, std::int64_t unit_ns, std::int64_t
 
 data::Value decimal_value(std::string_view unscaled, std::int64_t scale, Cursor& from) {
   codec::DecimalValue decimal = codec::decimal_of(std::string(unscaled.rbegin(), unscaled.rend()), scale);
-  if (from.target == Target::identity) return data::for_calculation(decimal.value);
+  if (from.target == Target::identity) {
+    const data::Value& number = data::for_calculation(decimal.value);
+    return scale == 0 ? number : data::Value::real(number.as_double());
+  }
   if (!decimal.is_rounded) return std::move(decimal.value);
   ++from.decimals_rounded;
   if (from.target == Target::columns) return std::move(decimal.value);

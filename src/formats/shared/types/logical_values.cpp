@@ -1,7 +1,9 @@
 #include "formats/shared/types/logical_values.h"
 
 #include <algorithm>
+#include <charconv>
 #include <cmath>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -17,6 +19,23 @@ constexpr int exact_power_max = 22;  // of ten, in a double
 
 data::Value wide_integer(std::string_view digits) {
   return data::typed_text(digits, data::Value::real(nearest_double(digits)));
+}
+
+/// `digits` may have a minus sign, but no leading zeros. Missing: below 2^53, where floats hold every whole number.
+data::Value large_integer(std::string_view digits) {
+  constexpr std::int64_t large_min = std::int64_t{1} << 53U;
+  std::int64_t number = 0;
+  if (std::from_chars(digits.data(), digits.data() + digits.size(), number).ec != std::errc())
+    return wide_integer(digits);
+  return number >= large_min || number <= -large_min ? data::Value::integer(number) : data::Value();
+}
+
+/// `digits` × 10^-scale, if that is a large_integer().
+data::Value large_scaled_integer(std::string digits, std::int64_t scale) {
+  const std::size_t last = digits.find_last_not_of('0');
+  if (last == std::string::npos || std::cmp_less(digits.size() - 1 - last, scale)) return {};
+  digits.resize(static_cast<std::size_t>(std::ssize(digits) - scale), '0');
+  return large_integer(digits);
 }
 
 std::string twos_complement_digits(std::string_view bytes, bool is_negative) {
@@ -106,7 +125,16 @@ DecimalValue decimal_of(std::string_view unscaled, std::int64_t scale) {
   const std::string digits = twos_complement_digits(unscaled, is_negative);
   if (scale == 0) return {wide_integer(digits)};
   const double nearest = nearest_double(fmt::format("{}e{}", digits, -scale));
+  if (std::abs(nearest) >= 0x1p53 && std::isfinite(nearest)) {
+    if (data::Value whole = large_scaled_integer(digits, scale); !whole.is_missing()) return {std::move(whole)};
+  }
   return {data::Value::real(nearest), significant_digits(fmt::format("{}", nearest)) != significant_digits(digits)};
+}
+
+data::Value large_whole_decimal(std::string_view text) {
+  const std::string_view whole = text.substr(0, text.find('.')), digits = whole.substr(whole.starts_with('-') ? 1 : 0);
+  if (digits.empty() || digits.starts_with('0') || !std::ranges::all_of(digits, is_digit)) return {};
+  return text.find_first_not_of('0', whole.size() + 1) == std::string_view::npos ? large_integer(whole) : data::Value();
 }
 
 }  // namespace varpulis::codec

@@ -24,7 +24,10 @@ struct DecimalValue {
   bool is_rounded = false;  // the float does not print as the decimal
 };
 /// `unscaled` × 10^-scale, where `unscaled` is two's complement of any width, with the least significant byte first.
-/// Scale 0 gives an int or a wide integer, and other scales the nearest float.
+/// Scale 0 gives an int or a wide integer. So does a whole number from 2^53 in magnitude, where floats begin to merge
+/// neighbors. Any other number is the nearest float.
 [[nodiscard]] DecimalValue decimal_of(std::string_view unscaled, std::int64_t scale);
+/// Such a whole number from its text, as in `9007199254740993.00`. Missing: the text is something else.
+[[nodiscard]] data::Value large_whole_decimal(std::string_view text);
 
 }  // namespace varpulis::codec

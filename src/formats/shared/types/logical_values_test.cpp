@@ -35,6 +35,13 @@ TEST(LogicalValues, a_decimal_has_any_width) {
   EXPECT_TRUE(decimal_of(std::string(8, '\xff') + '\0', 1).is_rounded);
 }
 
+TEST(LogicalValues, a_large_whole_decimal_is_read_from_text) {
+  EXPECT_EQ(large_whole_decimal("-9007199254740993.00").as_integer(), -9'007'199'254'740'993);
+  EXPECT_EQ(large_whole_decimal("18446744073709551617").as_text(), "18446744073709551617");
+  for (const char* const other : {"", "-", ".0", "9007199254740991.0", "9007199254740993.01", "90071992547409930e1"})
+    EXPECT_TRUE(large_whole_decimal(other).is_missing()) << other;
+}
+
 TEST(LogicalValues, wide_integers_are_ordered_exactly) {
   const std::vector<data::Value> ascending = {decimal_of(std::string(7, '\xff') + "\x7f\xff", 0).value,
                                               data::Value::integer(INT64_MIN), unsigned_value(1ULL << 63U),
