@@ -34,11 +34,14 @@ Result<void> add_logged_files(const PathInTable& folder, std::string prefix, con
 Result<LiveFiles> live_files_of(const std::string& input, LoggedTables& tables) {
   LiveFiles files;
   std::string hint = "check the path";
+  bool may_be_empty = false;
   GlobOptions options;
   options.takes_folder = [&](const std::string& path, const std::string& glob) -> Result<bool> {
     VARPULIS_TRY(const PathInTable folder, tables.find_folder(path));
     if (!folder.table) return false;
     hint = fmt::format("check the path, and that the {} has rows there", folder.table->name);
+    // A glob that matches none of a table's files is more likely a mistake.
+    may_be_empty = may_be_empty || glob.empty() || folder.table->snapshot.files.empty();
     VARPULIS_CHECK(add_logged_files(folder, path, glob, files));
     return true;
   };
@@ -49,7 +52,8 @@ Result<LiveFiles> live_files_of(const std::string& input, LoggedTables& tables) 
     if (!file.table || file.live_file() != nullptr) files[path] = std::move(file);
   }
   VARPULIS_CHECK(check_file_count(files.size()));
-  if (files.empty()) return Error(ErrorCode::not_found, fmt::format("no files found in {}. Hint: {}", input, hint));
+  if (files.empty() && !may_be_empty)
+    return Error(ErrorCode::not_found, fmt::format("no files found in {}. Hint: {}", input, hint));
   return files;
 }
 

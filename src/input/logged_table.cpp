@@ -83,8 +83,9 @@ Result<void> read_spark_batch(const std::string& path, std::set<std::string>& ur
   return has_version ? Result<void>() : delta::check_spark_version("");
 }
 
-Result<void> read_delta_log(const std::string& root, delta::Snapshot& snapshot) {
-  const std::string log = root + "_delta_log/";
+Result<void> read_delta_log(const std::string& root, LoggedTable& table) {
+  table.log = root + "_delta_log/";
+  const std::string& log = table.log;
   VARPULIS_TRY(const auto names, names_in_log(log));
   VARPULIS_TRY(const auto files, delta::delta_log_files(names));
   delta::LogReplay replay;
@@ -95,7 +96,8 @@ Result<void> read_delta_log(const std::string& root, delta::Snapshot& snapshot) 
     }
     VARPULIS_CHECK(naming_log(name, read_delta_commit(log + name, replay)));
   }
-  VARPULIS_TRY(snapshot, replay.snapshot());
+  VARPULIS_TRY(table.snapshot, replay.snapshot());
+  table.version = delta::log_number(files.back().substr(0, files.back().find('.'))).value_or(0);
   return {};
 }
 
@@ -121,7 +123,7 @@ Result<void> read_spark_log(const std::string& root, delta::Snapshot& snapshot) 
 }
 
 Result<void> read_table_log(const std::string& root, LoggedTable& table) {
-  VARPULIS_CHECK(table.is_delta ? read_delta_log(root, table.snapshot) : read_spark_log(root, table.snapshot));
+  VARPULIS_CHECK(table.is_delta ? read_delta_log(root, table) : read_spark_log(root, table.snapshot));
   for (const auto& [path, file] : table.snapshot.files) {
     if (!os::stays_inside(path))
       return delta::unsupported_feature(fmt::format("files outside the table (`{}`)", excerpt(path)));
@@ -156,6 +158,18 @@ Result<std::shared_ptr<LoggedTable>> logged_table_at(const std::string& root) {
 }
 
 }  // namespace
+
+Result<void> LoggedTable::trace(delta::Lineage& lineage) const {
+  const auto add_line = [&lineage](std::string_view line) { return lineage.add_commit_line(line); };
+  for (std::uint64_t end = version + 1; end > 0 && lineage.untraced() != nullptr && !lineage.descent(); --end) {
+    const std::string commit = fmt::format("{:020}.json", end - 1);
+    if (!os::exists(log + commit)) break;
+    VARPULIS_CHECK(naming_log(name, naming_log(commit, for_each_log_line(log + commit, add_line))));
+    lineage.end_commit();
+    if (end == 1) lineage.end_log();
+  }
+  return {};
+}
 
 const formats::delta::LiveFile* PathInTable::live_file() const {
   if (!table) return nullptr;

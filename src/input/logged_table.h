@@ -1,13 +1,19 @@
 #pragma once
 // Finds the tables whose log, not the listing of their folder, says which files they consist of.
+#include "formats/delta/lineage.h"
 #include "formats/delta/snapshot.h"
 
 namespace varpulis::codec {
 
 struct LoggedTable {
+  /// Passes the commits of a Delta Lake table to `lineage`, until it has a result or the log has no earlier one.
+  [[nodiscard]] Result<void> trace(formats::delta::Lineage& lineage) const;
+
   std::string name;                   // for messages
   bool is_delta = false;              // else Spark's output, whose log has only paths
   formats::delta::Snapshot snapshot;  // all paths stay inside the table
+  std::string log;                    // the folder of a Delta Lake log, with a slash
+  std::uint64_t version = 0;          // of the snapshot in that log
 };
 
 /// A file or folder inside a table.

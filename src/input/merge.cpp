@@ -86,7 +86,7 @@ class MergingReader final : public EventReader {
       if (!share) return std::nullopt;
       sum += *share;
     }
-    return sum / static_cast<double>(inputs_.size());
+    return inputs_.empty() ? 1 : sum / static_cast<double>(inputs_.size());
   }
 
  private:

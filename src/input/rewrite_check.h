@@ -15,7 +15,8 @@ class RewriteCheck {
   [[nodiscard]] Result<void> verify(const std::vector<InputPlace>& unmatched) const;
 
  private:
-  std::map<std::string, RecordSource*> rewrites_;  // by table ID: a new file that may contain old rows
+  std::map<std::string, std::vector<RecordSource*>> new_files_;  // by table ID
+  RecordSource* rewrite_ = nullptr;                              // one of them with LiveFile::may_be_rewrite
 };
 
 }  // namespace varpulis::codec

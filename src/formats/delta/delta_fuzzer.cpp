@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "base/split.h"
+#include "formats/delta/lineage.h"
 #include "formats/delta/log_files.h"
 #include "formats/delta/snapshot.h"
 #include "formats/delta/spark_log.h"
@@ -18,10 +19,13 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* bytes, std::size_t siz
   replay.end_log_file();
   if (is_added) static_cast<void>(replay.snapshot());
   std::set<std::string> uris;
+  delta::Lineage lineage({"a"}, {"b"});
   for (const std::string_view line : lines) {
+    static_cast<void>(lineage.add_commit_line(line));
     static_cast<void>(delta::check_spark_version(line));
     static_cast<void>(delta::apply_spark_entry(line, uris));
   }
+  lineage.end_commit();
   const std::vector<std::string> names(lines.begin(), lines.end());
   static_cast<void>(delta::delta_log_files(names));
   static_cast<void>(delta::spark_log_files(names));

@@ -2,6 +2,8 @@
 
 #include <charconv>
 
+#include "codec/bad_record.h"
+#include "codec/json_value.h"
 #include "codec/utf8.h"
 
 namespace varpulis::formats::delta {
@@ -41,6 +43,12 @@ const data::Array& array_member(const data::Value& object, std::string_view name
   static const data::Array none;
   const data::Value& member = member_of(object, name);
   return member.kind() == data::Kind::array ? member.as_array() : none;
+}
+
+Result<data::Value> actions_of_line(std::string_view line) {
+  data::Value actions = line.empty() ? data::Value::map({}) : codec::json_object_outline(line);
+  if (actions.is_missing()) return corrupt_log(fmt::format("`{}` is not a JSON object", codec::excerpt(line)));
+  return actions;
 }
 
 Error corrupt_log(std::string_view fault) {

@@ -17,6 +17,9 @@ namespace varpulis::formats::delta {
 [[nodiscard]] std::string_view text_member(const data::Value& object, std::string_view name);
 [[nodiscard]] const data::Array& array_member(const data::Value& object, std::string_view name);
 
+/// A line of a commit as a map, which is empty for an empty line.
+[[nodiscard]] Result<data::Value> actions_of_line(std::string_view line);
+
 [[nodiscard]] Error corrupt_log(std::string_view fault);
 
 }  // namespace varpulis::formats::delta

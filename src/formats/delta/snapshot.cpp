@@ -6,6 +6,7 @@
 #include "formats/delta/log_text.h"
 #include "formats/parquet/reader.h"
 #include "formats/shared/table/table_cursor.h"
+#include "formats/shared/types/logical_values.h"
 
 namespace varpulis::formats::delta {
 namespace {
@@ -23,6 +24,9 @@ data::Value logged_partition_value(std::string_view type, std::string_view text)
     if (!time) return data::Value::text(text);  // the year 9999 is a common placeholder
     return type == "date" ? data::typed_text(text, data::Value::timestamp(*time)) : data::Value::timestamp(*time);
   }
+  if (type.starts_with("decimal")) {
+    if (data::Value whole = codec::large_whole_decimal(text); !whole.is_missing()) return whole;
+  }
   const std::optional<codec::Number> number = codec::loose_number(text);
   if (!number) return {};
   const bool is_whole = type != "float" && type != "double" && (!type.starts_with("decimal") || type.ends_with(",0)"));
@@ -32,6 +36,10 @@ data::Value logged_partition_value(std::string_view type, std::string_view text)
   if (number->is_integer) return value;
   const bool has_digits = text.find_first_not_of("-0123456789") == std::string_view::npos;
   return has_digits ? data::typed_text(text, std::move(value)) : data::Value();
+}
+
+bool is_other_action(std::string_view kind) {
+  return kind == "txn" || kind == "remove" || kind == "domainMetadata" || kind == "commitInfo" || kind == "cdc";
 }
 
 Error absolute_data_path(std::string_view path) {
@@ -79,9 +87,7 @@ void LogReplay::end_log_file() {
 }
 
 Result<void> LogReplay::add_commit_line(std::string_view line) {
-  if (line.empty()) return {};
-  const data::Value actions = codec::json_object_in(line);
-  if (actions.is_missing()) return corrupt_log(fmt::format("`{}` is not a JSON object", codec::excerpt(line)));
+  VARPULIS_TRY(const data::Value actions, actions_of_line(line));
   for (const auto& [kind, action] : actions.as_map().entries()) VARPULIS_CHECK(apply(kind, action));
   return {};
 }
@@ -95,7 +101,10 @@ Result<void> LogReplay::add_checkpoint(codec::RandomAccessPtr part) {
     const std::string_view kind = input.schema.name(column);
     if (kind == "add" || kind == "metaData" || kind == "protocol") columns.push_back(column);
   }
-  if (columns.empty()) return corrupt_log("the checkpoint has no actions");
+  // A missing column is null, so a part may consist of actions that do not concern readers.
+  if (columns.empty())
+    return std::ranges::any_of(input.schema.names(), is_other_action) ? Result<void>()
+                                                                      : corrupt_log("the checkpoint has no actions");
   codec::DecodeOptions options;
   options.limits.text_bytes_max = action_text_bytes_max;
   codec::TableCursor cursor(input, options, columns, 0);
@@ -138,8 +147,9 @@ Result<void> LogReplay::check_features() const {
 
 Result<Snapshot> LogReplay::snapshot() const {
   VARPULIS_CHECK(check_features());
-  const data::Value schema = codec::json_object_in(text_member(metadata_, "schemaString"));
-  if (schema.is_missing()) return corrupt_log("its schema is missing, invalid or nested too deeply");
+  // Only the top level matters here. The data files have their own limit on nesting.
+  const data::Value schema = codec::json_object_outline(text_member(metadata_, "schemaString"));
+  if (schema.is_missing()) return corrupt_log("its schema is missing or invalid");
   Snapshot table;
   table.id = text_member(metadata_, "id");
   std::map<std::string_view, std::string_view> types;

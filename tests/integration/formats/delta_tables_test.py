@@ -4,6 +4,7 @@ import json
 import pathlib
 import random
 import subprocess
+from decimal import Decimal
 
 from arrow_tables import ALL, TableProgram, expected_rows, pa, pq
 from deltalake import DeltaTable, write_deltalake
@@ -148,6 +149,110 @@ class Delta(TableProgram):
             rewrite(self.table())
             for run in runs:
                 assert_names(self.refusal(*run), "rewritten")
+
+    def resumed(self):
+        return sorted(self.column("id", "T", "--state-dir", "state"))
+
+    def read_two_sites(self):
+        self.append([1, 2], ["A"])
+        self.append([3, 4], ["B"])
+        self.assertEqual(self.resumed(), [1, 2, 3, 4])
+
+    def test_resuming_after_retention_and_a_checkpoint(self):
+        self.read_two_sites()
+        self.table().delete("site = 'A'")
+        self.append([5], ["C"])
+        self.table().create_checkpoint()
+        self.assertEqual(self.resumed(), [5])
+        self.table().delete("site = 'B'")
+        self.append([6], ["D"])
+        self.append([7], ["D"])
+        self.table().optimize.compact()  # moves only rows that no run has read
+        self.table().create_checkpoint()
+        self.assertEqual(self.resumed(), [6, 7])
+
+    def test_a_stored_checkpoint_resumes_after_retention(self):
+        (example,) = pathlib.Path(__file__).resolve().parents[2].glob("stored/*/delta.tar.gz")
+        subprocess.run(["tar", "-xzf", example, "-C", self.folder.name], check=True)
+        self.table().delete()
+        self.append([3])
+        self.table().create_checkpoint()
+        self.assertEqual(self.column("id", "T", "--checkpoint-dir", "state"), [3])
+
+    def test_a_chain_of_rewrites_is_found_before_a_checkpoint(self):
+        self.read_two_sites()
+        self.table().delete("id = 1")
+        self.append([5], ["A"])
+        self.table().optimize.compact()
+        self.table().create_checkpoint()
+        assert_names(self.refusal("T", "--state-dir", "state"), "was rewritten", "site=A")
+
+    def test_a_rewrite_that_is_added_again_is_found(self):
+        self.read_two_sites()
+        self.table().delete("id = 1")
+        (added,) = (line for line in map(json.loads, self.log(2).read_text().splitlines()) if "add" in line)
+        self.log(3).write_text(json.dumps({"add": added["add"] | {"dataChange": False}}))
+        assert_names(self.refusal("T", "--state-dir", "state"), "was rewritten")
+        self.table().delete("site = 'A'")
+        self.table().restore(2)
+        assert_names(self.refusal("T", "--state-dir", "state"), "was rewritten")
+
+    def test_resuming_needs_the_commits_of_new_files_only_after_a_removal(self):
+        self.read_two_sites()
+        self.append([5], ["C"])
+        self.table().create_checkpoint()
+        for version in range(2):
+            self.log(version).unlink()
+        self.assertEqual(self.resumed(), [5])
+        self.append([6], ["D"])
+        self.table().delete("site = 'A'")
+        self.table().create_checkpoint()
+        self.log(3).unlink()
+        assert_names(self.refusal("T", "--state-dir", "state"), "no longer has the commits", "site=A", "site=D")
+
+    def test_an_empty_table_has_no_events(self):
+        self.read_two_sites()
+        self.table().delete("site = 'A'")
+        self.assertEqual(self.outputs(ALL, "T/site=A"), [])
+        assert_names(self.refusal("T/*/*.csv"), "no files found")
+        self.table().delete()
+        self.path("T.csv", "id,v\n9,0\n")
+        for arguments in (["T"], ["T/**/*.parquet"], ["T", "--order", "time"], ["T", "--state-dir", "state"], ["T", "--stats"]):
+            self.assertEqual(self.outputs(ALL, *arguments), [], arguments)
+        self.assertEqual(self.outputs("SELECT id FROM T", "T"), [])
+        self.assertEqual(self.column("id", "T", "T.csv"), [9])
+        self.append([5])
+        self.assertEqual(self.resumed(), [5])
+
+    def test_a_table_that_never_had_rows(self):
+        DeltaTable.create(self.path("T"), pa.schema({"id": pa.int64()}))
+        self.assertEqual(self.outputs(ALL, "T"), [])
+
+    def test_deeply_nested_columns(self):
+        structs, lists = 1, 1
+        for _ in range(12):
+            structs, lists = {"inner": structs}, [{"inner": lists}]
+        self.append([1], structs=[structs], lists=[lists])
+        self.assert_like_oracle()
+
+    def test_a_checkpoint_part_may_lack_columns(self):
+        self.append([1])
+        self.table().create_checkpoint()
+        self.log(0).unlink()
+        self.log(0, "checkpoint.parquet").rename(self.log(0, "checkpoint.0000000001.0000000002.parquet"))
+        other = self.log(0, "checkpoint.0000000002.0000000002.parquet")
+        pq.write_table(pa.table({"txn": [{"appId": "loader", "version": 7}]}), other)
+        self.assertEqual(self.column("id", "T"), [1])
+        pq.write_table(pa.table({"id": [1]}), other)
+        assert_names(self.refusal("T"), other.name, "no actions")
+
+    def test_whole_decimals_in_partitions_stay_distinct(self):
+        keys = [7.0, 2**53, 2**53 + 1, 10**20, 10**20 + 1]
+        write_deltalake(self.path("T"), pa.table({"id": range(5), "k": pa.array(map(Decimal, keys), pa.decimal128(38, 10))}), partition_by=["k"])
+        self.assert_like_oracle()
+        for path in ("T", "T/**/*.parquet"):
+            self.assertCountEqual(self.column("id", path, rules="stream S = T .distinct(k) .emit()"), range(5))
+            self.assertEqual(self.column("id", path, rules=f"stream S = T .where(k == {2**53 + 1}) .emit()"), [2])
 
 
 class OtherLogs(TableProgram):
