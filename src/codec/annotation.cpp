@@ -3,6 +3,7 @@
 #include <cmath>
 
 #include "base/base64.h"
+#include "codec/number.h"
 #include "codec/utf8.h"
 #include "data/text.h"
 #include "data/typed_text.h"
@@ -35,6 +36,9 @@ data::Value Annotation::value() const {
   const std::string_view text = plain.as_text();
   if (mark.is_number() || mark.kind() == data::Kind::boolean) return data::typed_text(text, mark);
   if (mark.kind() != data::Kind::text) return plain;
+  if (const std::optional<Number> days = is(elapsed) ? loose_number(text) : std::nullopt)
+    return data::typed_text(
+        text, days->is_integer ? data::Value::integer(days->as_integer()) : data::Value::real(days->as_real()));
   if (is(bytes_mark)) {
     const std::optional<std::string> bytes = from_base64(text);
     return bytes && is_utf8(*bytes) ? data::typed_text(text, data::Value::text(*bytes)) : plain;

@@ -13,6 +13,8 @@ inline constexpr std::string_view annotation_key = "$varpulis";
 struct Annotation {
   /// Marks of numbers. A duration is an int of nanoseconds or a float of seconds.
   static constexpr std::string_view duration = "duration", rounded = "rounded";
+  /// The mark of a cell of a sheet that can be a duration.
+  static constexpr std::string_view elapsed = "elapsed";
 
   /// Of a typed text, a timestamp or a duration.
   [[nodiscard]] static std::optional<Annotation> of(const data::Value& value);

@@ -31,6 +31,7 @@ void TableSubscription::add(const catalog::ConnectorSettings& subscription) {
     options_.times = {
         {.event = {}, .field = text("time_field"), .format = text("time_format"), .zone = text("time_zone")}};
     options_.table.sheet = text("sheet");
+    options_.csv.annotates_elapsed = true;
   }
   if (text("type_field") == "none") options_.decode.ignores_type_members = true;
   if (std::ranges::count(types_, text("event_type")) == 0) types_.push_back(text("event_type"));

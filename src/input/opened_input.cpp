@@ -2,6 +2,7 @@
 
 #include "data/text.h"
 #include "formats/core_formats.h"
+#include "formats/csv/sheet_cells.h"
 #include "formats/shared/schema/row_source.h"
 #include "formats/shared/table/random_access_file.h"
 #include "input/compression.h"
@@ -41,6 +42,8 @@ Result<void> open_table_input(const ReaderOptions& options, RandomAccessPtr file
     input.converted_from = std::exchange(input.format, &csv_format());
     VARPULIS_TRY(input.text.source,
                  format.sheet_as_csv(file, options.table.sheet, options.table.conversion, input.note));
+    if (const auto* const sheet = dynamic_cast<const SheetText*>(input.text.source.get()))
+      input.elapsed_columns = sheet->elapsed_columns();
     return {};
   }
   VARPULIS_TRY(input.table, format.open_table(file));

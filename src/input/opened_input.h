@@ -13,6 +13,7 @@ struct OpenedInput {
   schema::RowSource* rows = nullptr;                 // the source of `text`, if it is one
   const FormatDescriptor* converted_from = nullptr;  // the format of the file, if it is another
   std::string note = {};                             // for the user
+  std::set<std::size_t> elapsed_columns = {};        // of a sheet
 };
 
 /// Reads `source` or `file` if one is given, else what the options name.

@@ -112,6 +112,7 @@ Result<std::unique_ptr<RecordSource>> RecordSource::open(const ReaderOptions& op
   if (status.is_regular) result->converted_from_ = input.converted_from;
   result->verdict_.is_typed = input.converted_from != nullptr;
   result->options_.csv.is_sheet = input.converted_from != nullptr && input.converted_from->sheet_as_csv != nullptr;
+  result->options_.csv.elapsed_columns = std::move(input.elapsed_columns);
   result->faults_.times.reads_zone_names = result->options_.decode.finds_time;
   if (auto begun = input.is_table ? result->begin_table() : result->begin(); !begun.ok())
     return std::move(begun).error().during("reading " + source_name(options));

@@ -9,7 +9,7 @@ namespace {
 /// Missing: it depends on the value.
 data::Kind kind_of_table_column(const ArrowField& field, bool wants_durations) {
   if (!field.dictionary.empty()) return kind_of_table_column(field.dictionary[0], wants_durations);
-  if (wants_durations && !field.as_duration.empty()) return data::Kind::duration;
+  if (wants_durations && (!field.as_duration.empty() || field.type == ArrowType::interval)) return data::Kind::duration;
   switch (field.type) {
     case ArrowType::boolean: return data::Kind::boolean;
     case ArrowType::signed_integer:

@@ -1,7 +1,9 @@
 #include "formats/csv/csv_decoder.h"
 
 #include "base/assert.h"
+#include "codec/annotation.h"
 #include "codec/splittable_decoder.h"
+#include "data/amount.h"
 #include "data/any_case.h"
 #include "formats/csv/csv_column.h"
 #include "formats/csv/csv_column_names.h"
@@ -17,6 +19,7 @@
 #include "formats/shared/time/minute_times.h"
 #include "formats/shared/time/time_column.h"
 #include "formats/shared/time/time_sample.h"
+#include "formats/shared/types/durations.h"
 
 namespace varpulis::codec {
 namespace {
@@ -632,6 +635,8 @@ class CsvDecoder final : public SplittableDecoder {
       values.null(row);
       return csv_.on_bad_cell(line, column.name, cell.text);
     }
+    if (csv_.is_sheet && write_time_span(cell, i, values, row)) [[unlikely]]
+      return;
     if (column.is_watched) [[unlikely]]
       column.look_at(cell, faults_);
     if (csv_.is_sheet && write_sheet_cell(cell, column, values, row, line)) [[unlikely]]
@@ -660,6 +665,25 @@ class CsvDecoder final : public SplittableDecoder {
     if (column.is_given && column.type.type == CsvType::integer && value.kind() == data::Kind::real)
       column.report_unfit(cell, line, faults_);
     values.value(row, value);
+    return true;
+  }
+
+  /// False: the cell of a sheet is not read as a duration.
+  [[gnu::noinline]] bool write_time_span(const CsvCell& cell, std::size_t i, data::ColumnBuilder& values,
+                                         std::size_t row) {
+    const bool is_elapsed = csv_.elapsed_columns.contains(i);
+    if (!values.wants_durations() && !csv_.annotates_elapsed) {
+      if (is_elapsed && !csv_.on_bad_cell) report_elapsed_days(columns_[i], event_type(), faults_);
+      return false;
+    }
+    if (is_elapsed && cell.is_null()) {
+      values.null(row);  // without the warning about a column of both numbers and text
+      return true;
+    }
+    const data::Value span = sheet_time_span(cell, columns_[i], is_elapsed);
+    if (span.is_missing()) return false;
+    if (values.wants_durations()) values.value(row, duration_of_cell(span));
+    else values.value(row, Annotation{data::Value::text(Annotation::elapsed), data::without_number(span)}.as_map());
     return true;
   }
 

@@ -3,6 +3,7 @@
 // and line ends. Cells without quotes are trimmed; an empty one is null. What people and programs write above the table is passed over
 // (csv_layout.h), as are the header where it comes again and records of delimiters alone. A table may lack its header (csv_header.h).
 #include <functional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -31,6 +32,8 @@ struct CsvOptions {
   bool always_has_header = false;           // a first record that looks like data is the header all the same
   std::uint64_t header_line = 0;            // the line with the names of the columns; 0: to be found
   bool is_sheet = false;                    // the cells have types (sheet_cells.h)
+  std::set<std::size_t> elapsed_columns = {};  // of a sheet: SheetText::elapsed_columns()
+  bool annotates_elapsed = false;  // the rows become JSON, whose reader decides whether such cells are durations
   /// Set for a lookup table, whose rows have no time and in which a bad cell must not change the type of the others.
   std::function<void(std::uint64_t line, std::string_view column, std::string_view cell)> on_bad_cell = nullptr;
 };

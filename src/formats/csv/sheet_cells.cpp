@@ -2,6 +2,7 @@
 
 #include "data/typed_text.h"
 #include "formats/csv/csv_format.h"
+#include "formats/shared/types/durations.h"
 
 namespace varpulis::codec {
 namespace {
@@ -72,6 +73,27 @@ data::Value sheet_cell_value(const CsvCell& cell, const CsvColumn& column, const
   if (!time) return {};
   const bool is_local = zone != nullptr && !cell.text.ends_with('Z');
   return data::typed_text(cell.text, data::Value::timestamp(is_local ? zone->to_utc(*time) : *time));
+}
+
+data::Value sheet_time_span(const CsvCell& cell, const CsvColumn& column, bool is_elapsed_column) {
+  if (cell.is_quoted || column.is_given) return {};
+  if (const std::optional<Number> number = stored_number(cell)) {
+    if (!is_elapsed_column) return {};
+    const data::Value value = sheet_cell_value(cell, column, nullptr);
+    return value.is_missing() ? number_in_column(*number, column.type.type) : value;
+  }
+  const data::Value text = data::Value::text(cell.text);
+  return duration_of_cell(text).kind() == data::Kind::text ? data::Value() : text;
+}
+
+void report_elapsed_days(const CsvColumn& column, std::string_view event_type, Faults& faults) {
+  const std::string topic = "elapsed " + column.name;
+  if (column.is_given || !faults.wants(topic)) return;
+  faults.tell(topic,
+              fmt::format("{0}: the elapsed times in column `{1}` are read as numbers of days. Hint: to read them as "
+                          "durations, declare `{1}: duration` in `event {2}`",
+                          faults.source(), column.name, event_type),
+              Severity::note);
 }
 
 }  // namespace varpulis::codec

@@ -1,9 +1,19 @@
 #pragma once
 // A sheet shares the layout rules of CSV, but its cells have types. Quotes carry them: a text cell that begins like a
 // number or a date is quoted, so an unquoted cell that begins so is a stored number or date, and is never guessed.
+#include <set>
+
+#include "codec/byte_source.h"
 #include "formats/csv/csv_column.h"
 
 namespace varpulis::codec {
+
+/// A sheet as CSV. Checkpoints recognize a sheet by that text, so further types are passed beside it.
+class SheetText : public ByteSource {
+ public:
+  /// The columns, counted from 0, whose stored numbers are elapsed times in days.
+  [[nodiscard]] virtual std::set<std::size_t> elapsed_columns() const = 0;
+};
 
 void append_sheet_text(std::string& out, std::string_view text);
 
@@ -22,5 +32,10 @@ class SheetSample {
 
 /// Missing: the rules of CSV apply to the cell. `zone` is that of stored dates, or null for UTC.
 [[nodiscard]] data::Value sheet_cell_value(const CsvCell& cell, const CsvColumn& column, const TimeZone* zone);
+
+/// The cell as duration_of_cell() accepts it. Missing: it is neither an elapsed time nor a time of day.
+[[nodiscard]] data::Value sheet_time_span(const CsvCell& cell, const CsvColumn& column, bool is_elapsed_column);
+/// Reports that the program reads a column of elapsed times as numbers.
+void report_elapsed_days(const CsvColumn& column, std::string_view event_type, Faults& faults);
 
 }  // namespace varpulis::codec

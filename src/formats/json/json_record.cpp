@@ -13,6 +13,7 @@
 #include "formats/json/type_member.h"
 #include "formats/shared/text/value_span.h"
 #include "formats/shared/time/time_column.h"
+#include "formats/shared/types/durations.h"
 #include "formats/windows/sigma_record.h"
 
 namespace varpulis::codec {
@@ -633,6 +634,7 @@ bool JsonRecordDecoder::write(data::ColumnBuilder& column, std::string_view key,
       if (scanner_.may_be_annotation() && write_annotated(column, key)) return true;
       data::Value value;
       if (!(is_indexed_ ? indexed_->read_container(scanner_, key, value) : scanner_.value(value, 1))) return false;
+      if (column.wants_durations()) value = duration_of_interval(value);
       column.value(row, value);
       return true;
     }
@@ -651,6 +653,7 @@ bool JsonRecordDecoder::write_annotated(data::ColumnBuilder& column, std::string
   if (!scanner_.annotation(annotation)) return false;
   data::Value value = annotation.value();
   if (annotation.is(Annotation::duration) && column.wants_durations()) value = duration_of_number(value);
+  if (annotation.is(Annotation::elapsed) && column.wants_durations()) value = duration_of_cell(value);
   const bool may_convert = value.kind() == data::Kind::text && !data::is_wide_integer(value);
   const std::optional<Number> declared = may_convert ? number_of_text(key, value.as_text(), false) : std::nullopt;
   if (declared) write_number(column, type_->row(), *declared);

@@ -32,7 +32,7 @@ std::optional<CellRange> CellRange::parse(std::string_view reference) {
 }
 
 std::optional<double> SheetCell::days() const {
-  if (type != Type::number || style == CellStyle::number) return std::nullopt;
+  if (type != Type::number || style == CellStyle::number || style == CellStyle::elapsed) return std::nullopt;
   const std::optional<codec::Number> number = codec::loose_number(value);
   if (!number) return std::nullopt;
   return number->is_integer ? static_cast<double>(number->as_integer()) : number->as_real();

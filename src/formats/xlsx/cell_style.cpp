@@ -12,6 +12,7 @@ namespace varpulis::formats::xlsx {
 CellStyle style_of_builtin(std::size_t id) {
   const auto is_in = [id](std::size_t first, std::size_t last) { return id >= first && id <= last; };
   if (id == 22) return CellStyle::date_time;
+  if (id == 46 || id == 79) return CellStyle::elapsed;
   if (is_in(18, 21) || is_in(32, 33) || id == 45 || id == 47) return CellStyle::time;
   return is_in(14, 17) || is_in(27, 36) || is_in(50, 58) || is_in(71, 74) ? CellStyle::date : CellStyle::number;
 }
@@ -23,7 +24,8 @@ CellStyle style_of_code(std::string_view code) {
       ++i;
     } else if (code[i] == '"' || code[i] == '[') {
       const std::size_t end = std::min(code.find(code[i] == '[' ? ']' : '"', i + 1), code.size());
-      if (code[i] == '[' && code.find_first_not_of("hmsHMS", i + 1) == end) return CellStyle::number;  // elapsed time
+      if (code[i] == '[' && code.find_first_not_of("hmsHMS", i + 1) == end)
+        return end > i + 1 ? CellStyle::elapsed : CellStyle::number;
       i = end;
     } else {
       letters += code[i];

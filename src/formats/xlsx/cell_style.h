@@ -7,7 +7,8 @@
 
 namespace varpulis::formats::xlsx {
 
-enum class CellStyle : std::uint8_t { number, date, time, date_time };
+/// An `elapsed` time, such as `[h]:mm`, does not wrap around after a day.
+enum class CellStyle : std::uint8_t { number, date, time, date_time, elapsed };
 
 [[nodiscard]] CellStyle style_of_builtin(std::size_t id);
 [[nodiscard]] CellStyle style_of_code(std::string_view code);

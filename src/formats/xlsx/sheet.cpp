@@ -20,7 +20,7 @@ std::string with_point(std::string_view number) {
 }
 
 /// The second pass over a sheet, which writes its cells.
-class SheetSource final : public codec::ByteSource {
+class SheetSource final : public codec::SheetText {
  public:
   SheetSource(std::unique_ptr<codec::ByteSource> xml, Workbook book, SheetSurvey survey, codec::Conversion conversion)
       : book_(std::move(book)),
@@ -42,6 +42,11 @@ class SheetSource final : public codec::ByteSource {
     return count;
   }
   bool ready(int /*wait_ms*/) override { return true; }
+  [[nodiscard]] std::set<std::size_t> elapsed_columns() const override {
+    std::set<std::size_t> columns;
+    for (const std::size_t column : survey_.elapsed_columns) columns.insert(column - survey_.first_column);
+    return columns;
+  }
 
  private:
   struct Merged {

@@ -21,6 +21,11 @@ struct TimeDrift {
   bool has_begun = false, is_series = true;
 };
 
+/// The number cells of a column.
+struct StyleCounts {
+  std::size_t elapsed = 0, clock = 0, plain = 0;
+};
+
 class Surveyor {
  public:
   Surveyor(const codec::RandomAccessPtr& file, const Workbook& book) : file_(file), book_(book) {}
@@ -40,6 +45,11 @@ class Surveyor {
     for (const auto& [column, drift] : drifts_) {
       if (drift.is_series && drift.lag_ms > 0) survey_.drifting_columns.insert(column);
     }
+    for (const auto& [column, counts] : styles_) {
+      if (counts.elapsed == 0 || counts.elapsed + counts.clock < counts.plain) continue;
+      survey_.elapsed_columns.insert(column);
+      survey_.unformatted_times += counts.plain;
+    }
     if (has_tables_) VARPULIS_CHECK(find_totals(part));
     return std::move(survey_);
   }
@@ -55,6 +65,11 @@ class Surveyor {
     if (cell.has_formula && cell.type == SheetCell::Type::number && cell.value == "0") ++zero_results_;
     else if (cell.has_formula) has_other_results_ = true;
     if (const std::optional<double> days = cell.days()) drifts_[cell.column].add(*days);
+    if (cell.type != SheetCell::Type::number) return;
+    StyleCounts& counts = styles_[cell.column];
+    if (cell.style == CellStyle::elapsed) ++counts.elapsed;
+    if (cell.style == CellStyle::time) ++counts.clock;
+    if (cell.style == CellStyle::number) ++counts.plain;
   }
 
   Result<void> add_tag(const XmlTag& tag) {
@@ -83,7 +98,8 @@ class Surveyor {
   const codec::RandomAccessPtr& file_;
   const Workbook& book_;
   SheetSurvey survey_;
-  std::map<std::size_t, TimeDrift> drifts_;  // by column
+  std::map<std::size_t, TimeDrift> drifts_;    // by column
+  std::map<std::size_t, StyleCounts> styles_;  // by column
   std::size_t zero_results_ = 0;
   bool has_other_results_ = false, has_tables_ = false;
 };
@@ -111,6 +127,7 @@ std::vector<std::string> SheetSurvey::notes() const {
   add(merged.size(), "merged cells apply to each of their rows, except numbers outside the first column");
   add(totals.size(), "the totals rows of Excel tables are skipped");
   add(drifting_columns.size(), "columns of times that drift by milliseconds are rounded to seconds");
+  add(unformatted_times, "numbers without a time format in a column of elapsed times count as days");
   return all;
 }
 

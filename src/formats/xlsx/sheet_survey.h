@@ -25,6 +25,8 @@ struct SheetSurvey {
   std::map<Position, std::size_t> merged;  // the last row of each range of several rows, by its first cell
   std::map<Position, std::size_t> totals;  // the last column of each totals row, by its first cell
   std::set<std::size_t> drifting_columns;  // whose times fall ever further behind whole minutes
+  std::set<std::size_t> elapsed_columns;   // whose numbers are mostly elapsed times
+  std::size_t unformatted_times = 0;       // the other numbers in these columns
 };
 
 }  // namespace varpulis::formats::xlsx

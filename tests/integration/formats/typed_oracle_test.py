@@ -37,7 +37,7 @@ def protobuf_messages(case):
         if not isinstance(value, Decimal):
             return value
         scale = -value.as_tuple().exponent
-        return {"value": int(value.scaleb(scale)).to_bytes(12, signed=True), "scale": scale}
+        return {"value": int(value.scaleb(scale)).to_bytes(16, signed=True), "scale": scale}
 
     files = [file.FromString(each.DESCRIPTOR.serialized_pb) for each in (duration_pb2, timestamp_pb2)]
     files.append(file(name="decimal.proto", syntax="proto3", package="confluent.type",

@@ -66,6 +66,12 @@ class Files(TableProgram):
             self.assertEqual(self.column("d", "T.avro", "--stats=json", *order), [0.1, 0.1, 1.0, 1.0])
             self.assertEqual(json.loads(self.said.splitlines()[-1])["input"]["decimals_rounded"], 2)
 
+    def test_a_duration_without_months_compares_with_a_duration(self):
+        spans = [b"".join(part.to_bytes(4, "little") for part in parts) for parts in ((0, 1, 500), (0, 0, 500))]
+        self.avro("T.avro", [(span, x) for span in spans for x in BOTH_PATHS], took=logical("fixed", "duration", size=12) | {"name": "D"}, x="string")
+        self.assertEqual(self.column("v", "T.avro", rules="stream S = T .emit(v: took == 1d + 500ms)"), [True, True, False, False])
+        self.assertEqual(self.column("v", "T.avro", rules="stream S = T .emit(v: took.days)"), [1, 1, 0, 0])
+
     def test_nan_is_null_and_counted(self):
         self.avro("T.avro", [(math.nan, [math.inf, 1], x) for x in BOTH_PATHS], a="double", b={"type": "array", "items": "float"}, x="string")
         self.assertEqual([(row["a"], row["b"]) for row in self.outputs("stream S = T .emit()", "T.avro", "--stats=json")], 2 * [(None, [None, 1])])

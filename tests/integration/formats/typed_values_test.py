@@ -4,7 +4,7 @@ from decimal import Decimal
 
 from arrow_tables import TableProgram, pa, pq, times
 from program import assert_names, main
-from typed_tables import SIMS
+from typed_tables import SIMS, duckdb
 
 
 class TypedValues(TableProgram):
@@ -22,6 +22,50 @@ class TypedValues(TableProgram):
         self.assertEqual(self.outputs(rules, "T", "--checkpoint-dir", "state", "--workers", "2"), [])
         self.parquet("T/b.parquet", {"timestamp": times([3, 4, 5]), "sim": sims})
         self.assertEqual(self.column("sim", "T", "--checkpoint-dir", "state", "--workers", "2", rules=rules), SIMS)
+
+    def test_whole_decimals_are_exact_in_every_parquet_layout(self):
+        ids = [5.0, 2.0**53 - 1, 2**53, 2**53 + 1, -2**53 - 1]
+        wide = [*ids, 2**63 - 1, 2**63, -2**63, -2**63 - 1, *SIMS]
+        layouts = [(pa.decimal128(18, 2), ids, True, ["PLAIN", "DELTA_BINARY_PACKED", "BYTE_STREAM_SPLIT"]),
+                   (pa.decimal128(38, 10), wide, False, ["PLAIN", "DELTA_BYTE_ARRAY", "BYTE_STREAM_SPLIT"]),
+                   (pa.decimal256(76, 40), wide, False, ["PLAIN"])]
+        for kind, values, as_integer, encodings in layouts:
+            column = pa.array(map(Decimal, values), kind)
+            for options in [{}, *({"use_dictionary": False, "column_encoding": {"x": each}} for each in encodings)]:
+                with self.subTest(kind=kind, options=options):
+                    self.parquet("T", {"x": column, "all": pa.ListArray.from_arrays(range(len(values) + 1), column)},
+                                 store_decimal_as_integer=as_integer, **options)
+                    self.assert_rows([{"x": each, "all": [each]} for each in values], "T", "--time-field", "none")
+                    self.assertNotIn("rounded", self.said)
+
+    def test_whole_decimals_with_a_negative_scale(self):
+        self.arrow("T", pa.table({"x": pa.array(map(Decimal, [500, 10**18 + 100, 10**22 + 100]), pa.decimal128(30, -2))}))
+        self.assert_rows([{"x": 500.0}, {"x": 10**18 + 100}, {"x": 10**22 + 100}], "T", "--time-field", "none")
+
+    def test_statistics_do_not_skip_a_whole_decimal(self):
+        base = 2**56  # floats are 16 apart, so each fraction is rounded past the whole number in its row group
+        values = [f"{base + 9}.5", base + 10, base + 19, f"{base + 19}.5"]
+        self.parquet("T", {"id": range(4), "x": pa.array(map(Decimal, values), pa.decimal128(18, 1))}, row_group_size=2, store_decimal_as_integer=True)
+        for number, ids in ((base + 10, [1]), (base + 19, [2]), (base + 11, [])):
+            self.assertEqual(self.column("id", "T", "--time-field", "none", rules=f"stream S = T .where(x == {number}) .emit(id: id)"), ids)
+
+    def test_whole_decimals_match_the_keys_of_other_inputs(self):
+        ids = [5, 2**53, 2**53 + 1]
+        self.parquet("L.parquet", {"id": pa.array(map(Decimal, ids), pa.decimal128(38, 10)), "n": range(3)})
+        self.parquet("T", {"id": ids})
+        rules = 'stream S = T .enrich(file("L.parquet"), key: id, fields: [n]) .emit(n: n)'
+        self.assertEqual(self.column("n", "T", "--time-field", "none", rules=rules), [0, 1, 2])
+
+    def test_an_interval_without_months_is_a_duration(self):
+        hour = 3600 * 10**9
+        self.arrow("T.arrow", pa.table({"id": range(5), "took": pa.array([(0, 0, hour), (0, 1, hour), None, (0, 0, -hour), (1, 0, 0)], pa.month_day_nano_interval())}))
+        duckdb.sql("SELECT * FROM (VALUES (0, INTERVAL 1 HOUR), (1, INTERVAL '1 day 1 hour')) t(id, took)").write_parquet(self.path("T.parquet"))
+        for name in ("T.parquet", "T.arrow"):
+            self.assertEqual(self.column("v", name, rules="stream S = T .where(id < 2) .emit(v: took.days)"), [0, 1])
+            for order in ([], ["--order", "time"]):
+                self.assertEqual(self.column("id", name, *order, rules="stream S = T .where(took == 25h) .emit(id: id)"), [1])
+        self.assertEqual(self.column("took", "T.arrow", rules="event T:\n    took: duration\n\nstream S = T .emit()"),
+                         [hour, 25 * hour, None, -hour, {"months": 1, "days": 0, "nanoseconds": 0}])
 
     def test_rounded_decimals_are_counted(self):
         self.parquet("T", {"x": pa.array(map(Decimal, ["0.1", "2500.75", "1.000000000000000001"]), pa.decimal128(38, 18))})

@@ -53,8 +53,10 @@ KINDS = {
     "local": Kind(pa.timestamp("us"), lambda chance: START + step(chance), logical("long", "local-timestamp-micros"), has_cells=True),
     "date": Kind(pa.date32(), lambda chance: START.date() + datetime.timedelta(chance.randint(-400, 400)), logical("int", "date"), has_cells=True,
                  constant=lambda value: (f'"{value}"', f"DATE '{value}'")),
-    "duration": Kind(pa.duration("us"), step, None, "google.protobuf.Duration", constant=lambda _: ("2s", "INTERVAL 2 SECONDS")),
+    "duration": Kind(pa.duration("us"), step, None, "google.protobuf.Duration", True, constant=lambda _: ("2s", "INTERVAL 2 SECONDS")),
     "bytes": Kind(pa.binary(), lambda chance: chance.choice([b"\xff" + chance.randbytes(5), b"[%d]" % chance.randrange(9)]), "bytes", "bytes"),
+    "whole": Kind(pa.decimal128(38, 10), lambda chance: Decimal(f"{chance.choice([2**53, -2**63, SIMS[0]]) + chance.randint(-1, 1)}.{0:010}"),
+                  logical("bytes", "decimal", precision=38, scale=10), "confluent.type.Decimal", constant=lambda _: number(2**53 + 1)),
 }
 
 

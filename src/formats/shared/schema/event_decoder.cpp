@@ -6,6 +6,7 @@
 #include "data/typed_text.h"
 #include "formats/shared/schema/document.h"
 #include "formats/shared/time/time_column.h"
+#include "formats/shared/types/durations.h"
 
 namespace varpulis::schema {
 namespace {
@@ -207,6 +208,7 @@ std::optional<EventTime> EventDecoder::peek_time(std::string_view bytes, codec::
     append_time(time_text_, time);
     return output.column->value(row, data::typed_text(time_text_, data::Value::timestamp(time)));
   }
+  if (cell.kind == Cell::Kind::value) return output.column->value(row, codec::duration_of_interval(cell.value));
   const bool is_duration = cell.kind == Cell::Kind::seconds && output.column->wants_durations();
   output.column->value(row, is_duration ? codec::duration_of_number(cell.to_value()) : cell.to_value());
 }
@@ -228,7 +230,9 @@ std::optional<EventTime> EventDecoder::peek_time(std::string_view bytes, codec::
     case Cell::Kind::wide:
     case Cell::Kind::time:
     case Cell::Kind::seconds: return write_converted(cell, output, row.number);
-    case Cell::Kind::value: return column.value(row.number, cell.value);
+    case Cell::Kind::value:
+      if (column.wants_durations()) return write_converted(cell, output, row.number);
+      return column.value(row.number, cell.value);
   }
 }
 

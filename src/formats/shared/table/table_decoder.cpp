@@ -6,6 +6,7 @@
 #include "formats/shared/table/arrow_scalar.h"
 #include "formats/shared/table/group_pruning.h"
 #include "formats/shared/table/packed_row.h"
+#include "formats/shared/types/durations.h"
 #include "os/thread_pool.h"
 
 namespace varpulis::codec {
@@ -29,7 +30,9 @@ TableDecoder::TableDecoder(TableInput input, const DecodeOptions& options, Fault
   for (std::size_t group = 0; group < input_.file->group_count(); ++group)
     rows_ += input_.file->group_rows(group).value_or(0);
   for (std::size_t column = 0; column < input_.file->columns().size(); ++column) {
-    if (!input_.field(column)->as_duration.empty() && !std::ranges::binary_search(envelope_.columns(), column))
+    const ArrowField& field = *input_.field(column);
+    const bool may_be_duration = !field.as_duration.empty() || field.type == ArrowType::interval;
+    if (may_be_duration && !std::ranges::binary_search(envelope_.columns(), column))
       duration_columns_.push_back(column);
   }
   if (filters != nullptr) prunable_ = prunable_groups(input_, envelope_, options, *filters);
@@ -111,7 +114,7 @@ void TableDecoder::report_int_durations(const std::string& type, const data::Pro
   if (read == nullptr || !reported_types_.insert(type).second || projection.types().empty()) return;
   for (const std::size_t column : duration_columns_) {
     const std::string& name = input_.schema.name(column);
-    if (!read->wants(name) || read->extras_of(name).durations) continue;
+    if (!read->wants(name) || read->extras_of(name).durations || input_.field(column)->as_duration.empty()) continue;
     const std::string_view unit = duration_unit_name(input_.field(column)->as_duration.front());
     faults_.tell(fmt::format("int-duration {} {} {}", type, name, unit),
                  fmt::format("{0}: the duration column `{1}` is read as an int in {2}. Hint: to read it as a duration, "
@@ -126,6 +129,7 @@ bool TableDecoder::gives_durations(std::size_t column, const data::ColumnBuilder
 }
 
 data::Value TableDecoder::duration_of(std::size_t column, const data::Value& count, std::uint64_t line) {
+  if (input_.field(column)->type == ArrowType::interval) return duration_of_interval(count);
   data::Value value = marked_duration(*input_.field(column), count);
   if (count.is_missing() || !value.is_missing()) return value;
   ++faults_.counts.cells_unfit;

@@ -76,7 +76,7 @@ class TableDecoder final : public Decoder {
   Faults& faults_;
   TableEnvelope envelope_;
   std::map<std::size_t, EventTime> prunable_;
-  std::vector<std::size_t> duration_columns_;  // with ArrowField::as_duration; ascending
+  std::vector<std::size_t> duration_columns_;  // intervals, and those with ArrowField::as_duration; ascending
   std::set<std::string> reported_types_;       // by report_int_durations()
   std::vector<std::size_t> projected_;
   bool is_projected_ = false;  // the cursor reads these columns
