@@ -13,6 +13,7 @@
 #include "formats/csv/csv_types.h"
 #include "formats/csv/csv_verdict.h"
 #include "formats/csv/sheet_cells.h"
+#include "formats/csv/zeek_values.h"
 #include "formats/shared/time/asked_time.h"
 #include "formats/shared/time/minute_times.h"
 #include "formats/shared/time/time_column.h"
@@ -43,7 +44,7 @@ class CsvDecoder final : public SplittableDecoder {
     if (!begin(chunk, used) || (faults_.is_halted() && !judge_times(chunk, used))) return used;
     bound_type_ = nullptr;
     // The first epoch is converted in full, because diagnostics quote its values.
-    if (filters_ != nullptr && !type_column_ && !has_no_value_text_ && builder.next_position() > builder.positions())
+    if (filters_ != nullptr && !type_column_ && !zeek_values_ && builder.next_position() > builder.positions())
       filter_ = CsvRowFilter(*filters_, options_.event_type, columns_);
     CsvSpan record;
     while (builder.positions() < positions_max && !builder.full() && next_event(chunk, used, record)) {
@@ -108,13 +109,13 @@ class CsvDecoder final : public SplittableDecoder {
     copy->records_.copy_context(records_);
     copy->layout_ = layout_;
     copy->zeek_path_ = zeek_path_;
+    copy->zeek_values_ = zeek_values_;
     copy->columns_ = columns_;
     copy->time_columns_ = time_columns_;
     copy->type_column_ = type_column_;
     copy->asked_time_column_ = asked_time_column_;
     copy->sql_time_column_ = sql_time_column_;
     copy->lacks_optional_time_ = lacks_optional_time_;
-    copy->has_no_value_text_ = has_no_value_text_;
     copy->has_types_ = true;
     return copy;
   }
@@ -158,6 +159,7 @@ class CsvDecoder final : public SplittableDecoder {
     if (!is_judged) return false;
     if (options_.detects_layouts && std::ranges::count(columns_, zeek_path_field, &CsvColumn::name) == 0)
       zeek_path_ = zeek_path(chunk.bytes, layout_);
+    if (layout_.has_name_in_front) zeek_values_.emplace(chunk.bytes, layout_, options_.detects_layouts);
     place_.pass(chunk.bytes.substr(used, layout_.header_offset - used));
     used = layout_.header_offset;
     CsvSpan record;
@@ -217,7 +219,6 @@ class CsvDecoder final : public SplittableDecoder {
       place.put_back();
     }
     if (layout_.has_units && !records_.next(chunk, at, place, record)) return false;
-    has_no_value_text_ = !layout_.no_value.empty();
     if (restored_) {
       use_types_of(*restored_);
       return true;
@@ -636,14 +637,26 @@ class CsvDecoder final : public SplittableDecoder {
       column.look_at(cell, faults_);
     if (csv_.is_sheet && write_sheet_cell(cell, column, values, row, line)) [[unlikely]]
       return;
-    if (has_no_value_text_ && cell.text == layout_.no_value) values.null(row);
-    else if (!writer_.write(cell, column.type, values, row, owner)) [[unlikely]] {
+    if (zeek_values_ && write_zeek_cell(*zeek_values_, cell, i, values, row)) return;
+    if (!writer_.write(cell, column.type, values, row, owner)) [[unlikely]] {
       if (csv_.on_bad_cell) return report_bad_cell(cell, column, line);
       if (!column.is_given || !takes_amounts(column.type) || !begin_amounts(cell.text, column.type)) return column.report_unfit(cell, line, faults_);
       values.drop_last();
       column.tell_amounts(cell, faults_);
       write_cell(owner, row, values, i, line);
     }
+  }
+
+  /// False: the rules of CSV apply.
+  bool write_zeek_cell(const ZeekValues& zeek, const CsvCell& cell, std::size_t i, data::ColumnBuilder& values,
+                       std::size_t row) const {
+    if (!layout_.no_value.empty() && cell.text == layout_.no_value) {
+      values.null(row);
+      return true;
+    }
+    const CsvColumnType& type = columns_[i].type;
+    return (type.type == CsvType::text || type.type == CsvType::open) && !type.amounts &&
+           zeek.write(cell.text, i, values, row);
   }
 
   void report_bad_cell(const CsvCell& cell, const CsvColumn& column, std::uint64_t line) const {
@@ -690,6 +703,7 @@ class CsvDecoder final : public SplittableDecoder {
   std::vector<std::size_t> absent_columns_;
   data::ColumnBuilder* zeek_paths_ = nullptr;
   std::string zeek_path_;
+  std::optional<ZeekValues> zeek_values_;
   CsvRowFilter filter_;
   std::vector<std::size_t> time_columns_;
   std::optional<std::size_t> type_column_, asked_time_column_;
@@ -697,7 +711,6 @@ class CsvDecoder final : public SplittableDecoder {
   bool lacks_optional_time_ = false;            // another
   std::optional<CsvVerdict> restored_;
   bool has_types_ = false;
-  bool has_no_value_text_ = false;
   std::string cause_;
 };
 

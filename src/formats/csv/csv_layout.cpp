@@ -5,6 +5,7 @@
 
 #include "codec/utf8.h"
 #include "formats/csv/csv_number.h"
+#include "formats/csv/zeek_values.h"
 
 namespace varpulis::codec {
 namespace {
@@ -103,7 +104,7 @@ CsvType told_type(std::string_view name) {
   static constexpr std::string_view texts[] = {"string", "tag", "addr", "subnet", "enum", "pattern"};
   static constexpr std::string_view integers[] = {"long", "unsignedLong", "count", "int", "port"};
   static constexpr std::string_view reals[] = {"double", "interval"};
-  if (std::ranges::find(texts, name) != std::end(texts)) return CsvType::text;
+  if (std::ranges::find(texts, name) != std::end(texts) || is_zeek_container(name)) return CsvType::text;
   if (std::ranges::find(integers, name) != std::end(integers)) return CsvType::integer;
   if (std::ranges::find(reals, name) != std::end(reals)) return CsvType::real;
   return CsvType::open;
@@ -128,7 +129,7 @@ bool read_zeek(CsvLayout& layout, std::string_view sample) {
   std::optional<Row> row = cursor.next('\n');
   if (!row || !row->text.starts_with(separator)) return false;
   layout.delimiter = told_character(row->text.substr(separator.size()));
-  layout.has_comments = layout.has_name_in_front = true;
+  layout.has_comments = layout.has_name_in_front = layout.is_verbatim = true;
   bool has_fields = false;
   for (; row && row->text.starts_with('#'); row = cursor.next('\n')) {
     const std::string_view rest = row->text.substr(std::min(row->text.find(layout.delimiter), row->text.size() - 1) + 1);

@@ -15,6 +15,7 @@ struct CsvLayout {
   std::size_t lines_passed = 0;     // of those above it, the ones in which something stands
   bool has_comments = false;        // lines that begin with # are no records anywhere
   bool has_name_in_front = false;   // the record with the names begins with what it is called, `#fields`
+  bool is_verbatim = false;         // as in Zeek, quotes and blanks are part of a cell
   bool has_units = false;           // the record behind the names has the units of the columns
   bool has_header = true;           // false: the record at header_offset is the first event
   bool has_row_names = false;       // records have a cell in front that the header does not name, as R writes them

@@ -43,9 +43,29 @@ void take_formula_off(CsvCell& cell) {
 
 }  // namespace
 
+inline void CsvSplitter::add(CsvCell cell) {
+  if (cell.text.size() > cell_bytes_max_) {
+    cell.text = utf8_prefix(cell.text, cell_bytes_max_);
+    ++texts_cut_;
+  }
+  cells_.push_back(cell);
+}
+
+void CsvSplitter::split_verbatim(std::string_view record) {
+  for (std::size_t end = record.find(delimiter_); end != std::string_view::npos; end = record.find(delimiter_)) {
+    add({.text = record.substr(0, end)});
+    record.remove_prefix(end + 1);
+  }
+  add({.text = record});
+}
+
 bool CsvSplitter::split(std::string_view record) {
   cells_.clear();
   begin_record();
+  if (is_verbatim_) {
+    split_verbatim(record);
+    return true;
+  }
   const char* at = record.data();
   const char* const record_end = at + record.size();
   for (;;) {
@@ -64,17 +84,14 @@ bool CsvSplitter::split(std::string_view record) {
     }
     if (cell.text.starts_with('=')) [[unlikely]]
       take_formula_off(cell);
-    if (cell.text.size() > cell_bytes_max_) {
-      cell.text = utf8_prefix(cell.text, cell_bytes_max_);
-      ++texts_cut_;
-    }
-    cells_.push_back(cell);
+    add(cell);
     if (at == record_end) return true;
     ++at;
   }
 }
 
 CsvCell CsvSplitter::unwrapped(std::string_view raw) {
+  if (is_verbatim_) return {.text = raw.substr(0, raw.find_last_not_of('\r') + 1)};
   const char* begin = raw.data();
   const char* end = begin + raw.size();
   while (begin < end && is_csv_blank(*begin)) ++begin;

@@ -24,9 +24,9 @@ struct CsvCell {
 /// Takes records apart. Cells without quotes are trimmed.
 class CsvSplitter {
  public:
-  /// Cells of more than `cell_bytes_max` bytes are cut.
-  explicit CsvSplitter(char delimiter = ',', std::size_t cell_bytes_max = SIZE_MAX)
-      : delimiter_(delimiter), cell_bytes_max_(cell_bytes_max) {}
+  /// Cells of more than `cell_bytes_max` bytes are cut. `is_verbatim`: quotes and blanks have no special meaning.
+  explicit CsvSplitter(char delimiter = ',', std::size_t cell_bytes_max = SIZE_MAX, bool is_verbatim = false)
+      : delimiter_(delimiter), is_verbatim_(is_verbatim), cell_bytes_max_(cell_bytes_max) {}
   [[nodiscard]] char delimiter() const { return delimiter_; }
 
   /// False: text stands behind a closing quote.
@@ -47,10 +47,13 @@ class CsvSplitter {
   [[nodiscard]] std::uint64_t texts_cut() const { return texts_cut_; }
 
  private:
+  void split_verbatim(std::string_view record);
+  void add(CsvCell cell);
   CsvCell unwrapped(std::string_view raw);
   bool quoted_cell(const char*& at, const char* end, CsvCell& cell);
 
   char delimiter_;
+  bool is_verbatim_;
   std::size_t cell_bytes_max_;
   std::vector<CsvCell> cells_;       // of the last record
   std::deque<std::string> decoded_;  // texts of cells with doubled quotes

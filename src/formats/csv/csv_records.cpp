@@ -16,12 +16,15 @@ void CsvPlace::pass(std::string_view bytes) {
 
 void CsvRecords::set_layout(const CsvLayout& layout) {
   layout_ = layout;
-  splitter_ = CsvSplitter(layout.delimiter, options_.limits.text_bytes_max);
+  splitter_ = CsvSplitter(layout.delimiter, options_.limits.text_bytes_max, layout.is_verbatim);
   index_ = CsvIndex(layout.delimiter);
 }
 
 void CsvRecords::trim_end(CsvSpan& record) const {
-  while (record.begin < record.end && is_csv_blank(record.end[-1]) && record.end[-1] != layout_.delimiter) --record.end;
+  const auto is_padding = [this](char c) {
+    return is_csv_blank(c) && c != layout_.delimiter && (c == '\r' || !layout_.is_verbatim);
+  };
+  while (record.begin < record.end && is_padding(record.end[-1])) --record.end;
 }
 
 bool CsvRecords::next(const Chunk& chunk, std::size_t& used, CsvPlace& place, CsvSpan& record) {
@@ -44,7 +47,9 @@ bool CsvRecords::next(const Chunk& chunk, std::size_t& used, CsvPlace& place, Cs
     }
     const char* const limit = begin + std::min(left, size_max + 1);
     bool is_open = false;
-    const char* end = csv_record_end(begin, limit, layout_.delimiter, is_open);
+    const char* end = layout_.is_verbatim
+                          ? static_cast<const char*>(std::memchr(begin, '\n', static_cast<std::size_t>(limit - begin)))
+                          : csv_record_end(begin, limit, layout_.delimiter, is_open);
     if (end == nullptr && left <= size_max) {
       if (!chunk.is_last) return false;
       if (!is_open) end = chunk_end;
@@ -93,6 +98,7 @@ bool CsvRecords::next_indexed(const Chunk& chunk, std::size_t& used, CsvPlace& p
   // The first line may have a byte order mark.
   if (!options_.fast_paths || place.discards || place.next_line == 1 || used == chunk.bytes.size()) return false;
   if (!index_.find(chunk.bytes.substr(used), place.next_offset, indexed_) || indexed_.cells != cells) return false;
+  if (layout_.is_verbatim && indexed_.text().contains('"')) return false;  // the index took it for quoting
   const std::size_t size = indexed_.text().size() + 1;
   if (size > std::min(options_.limits.line_bytes_max, options_.limits.text_bytes_max)) return false;
   record = {chunk.bytes.data() + used, chunk.bytes.data() + used + size - 1};

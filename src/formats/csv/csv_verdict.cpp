@@ -13,6 +13,9 @@ namespace {
 // For a table without header, or with row names, a word that says so precedes all this.
 constexpr std::string_view no_header_word = "no-header ", row_names_word = "row-names ";
 constexpr std::string_view magic = "csv2", magic_without_units = "csv1", magic_with_amounts = "csv3";
+// In place of has_name_in_front. A log that was begun with 1 keeps the quoting of CSV, so that the same lines count as
+// events.
+constexpr unsigned verbatim_zeek = 2;
 constexpr std::string_view amount_letters = "ifIF";  // ints or floats; capitals may be codes
 constexpr std::string_view type_letters = "sifbto";  // in the order of CsvType
 constexpr std::string_view mark_letters = "o.,";     // in the order of DecimalMark
@@ -52,9 +55,10 @@ bool take_amounts(std::string_view& text, CsvColumnType& type) {
 std::string to_text(const CsvVerdict& verdict) {
   const CsvLayout& layout = verdict.layout;
   const bool has_amounts = std::ranges::any_of(verdict.types, [](const CsvColumnType& type) { return type.amounts.has_value(); });
-  std::string text = fmt::format("{} {} {} {} {:d} {:d} {:d} {:d} ", has_amounts ? magic_with_amounts : magic, static_cast<unsigned char>(layout.delimiter),
-                                 layout.header_offset, layout.header_line, layout.has_comments, layout.has_name_in_front,
-                                 verdict.knows_times, layout.has_units);
+  std::string text = fmt::format(
+      "{} {} {} {} {:d} {:d} {:d} {:d} ", has_amounts ? magic_with_amounts : magic,
+      static_cast<unsigned char>(layout.delimiter), layout.header_offset, layout.header_line, layout.has_comments,
+      layout.is_verbatim ? verbatim_zeek : unsigned{layout.has_name_in_front}, verdict.knows_times, layout.has_units);
   for (const CsvColumnType& type : verdict.types) {
     text += type_letters[static_cast<std::size_t>(type.type)];
     text += mark_letters[static_cast<std::size_t>(type.mark)];
@@ -81,6 +85,7 @@ std::optional<CsvVerdict> csv_verdict(std::string_view text) {
   verdict.layout.delimiter = static_cast<char>(delimiter);
   verdict.layout.has_comments = has_comments != 0;
   verdict.layout.has_name_in_front = has_name_in_front != 0;
+  verdict.layout.is_verbatim = has_name_in_front == verbatim_zeek;
   verdict.knows_times = knows_times != 0;
   verdict.layout.has_units = has_units != 0;
   const std::string_view types = next_word(text);
