@@ -44,6 +44,16 @@ data::Value values_below(const data::Array& elements, std::string_view path) {
   return has_null ? data::Value::null() : data::Value();
 }
 
+/// The step `.[key=text]` continues only in a map whose member `key` is that string.
+data::Value value_if_selected(const data::Value& map, std::string_view path) {
+  const std::size_t equals = path.find('='), end = path.find(']');
+  if (!path.starts_with(".[") || end == std::string_view::npos || equals > end) return {};
+  const data::Value* const entry = map.as_map().find(path.substr(2, equals - 2));
+  const std::string_view rest = path.substr(end + 1);
+  if (entry == nullptr || entry->kind() != data::Kind::text || (!rest.empty() && rest[0] != '.')) return {};
+  return entry->as_text() == path.substr(equals + 1, end - equals - 1) ? value_below(map, rest) : data::Value();
+}
+
 data::Value value_below(const data::Value& value, std::string_view path) {
   if (path.empty()) return value;
   if (value.kind() == data::Kind::text) return value_below(codec::json_object_in(value.as_text()), path);
@@ -56,7 +66,7 @@ data::Value value_below(const data::Value& value, std::string_view path) {
     if (entry == nullptr) continue;
     if (data::Value found = value_below(*entry, path.substr(end)); !found.is_missing()) return found;
   }
-  return {};
+  return value_if_selected(value, path);
 }
 
 struct HolderColumn {

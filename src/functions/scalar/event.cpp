@@ -52,7 +52,8 @@ FunctionDescriptor event_field_function() {
       .summary = "The first of several fields of the current event that is neither null nor missing.",
       .details =
           "A path leads through maps, JSON strings and arrays. Below an array, the result is an array of the values in "
-          "all elements. Null if only null fields exist, and no value if none exists.",
+          "all elements. The step `[key=text]` selects the maps whose member `key` is that string, as in "
+          "`tags.[name=owner].value`. Null if only null fields exist, and no value if none exists.",
       .example = R"(coalesce(event_field("user", "actor.name"), "unknown"))",
       .example_result = "unknown",
       .category = "event",
