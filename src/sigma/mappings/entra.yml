@@ -44,10 +44,10 @@ transformations:
         mapping: {Success: '0', Device Code: deviceCode, Other client: Other clients}
       - type: field_name_mapping
         mapping:
-          ResultType: [resultType, status.errorCode]
-          resultType: [ResultType, status.errorCode]
-          ResultDescription: [resultDescription, status.failureReason]
-          Resultdescription: [ResultDescription, resultDescription, status.failureReason]
+          ResultType: [resultType, status.errorCode, properties.status.errorCode]
+          resultType: [ResultType, status.errorCode, properties.status.errorCode]
+          ResultDescription: [resultDescription, status.failureReason, properties.status.failureReason]
+          Resultdescription: [ResultDescription, resultDescription, status.failureReason, properties.status.failureReason]
           callerIpAddress: [ipAddress, IPAddress]
           location: Location
           Status: [properties.status, status]
@@ -108,8 +108,16 @@ transformations:
             - targetResources.modifiedProperties.newValue
             - TargetResources.modifiedProperties.newValue
           TargetResources.modifiedProperties.newValue: *new_value
+          ConsentContext.IsAdminConsent:
+            - properties.targetResources.modifiedProperties.[displayName=ConsentContext.IsAdminConsent].newValue
+            - targetResources.modifiedProperties.[displayName=ConsentContext.IsAdminConsent].newValue
+            - TargetResources.modifiedProperties.[displayName=ConsentContext.IsAdminConsent].newValue
       - type: map_string
         mapping: {Service Principal: ServicePrincipal}
+      # A modified property is a JSON value within a string.
+      - type: map_string
+        field_name_conditions: [{type: include_fields, mode: re, fields: ['.*IsAdminConsent']}]
+        mapping: {'false': '"False"', 'true': '"True"'}
 
   - type: nest
     rule_cond_op: or
@@ -137,5 +145,7 @@ transformations:
           operationName: [OperationNameValue, OperationName]
           OperationNameValue: operationName
           CategoryValue: category
+          category: [CategoryValue, Category]
+          resourceId: [ResourceId, _ResourceId]
           ResourceId: [resourceId, _ResourceId]
           ResourceProviderValue: [resourceProviderName.value, resourceId]

@@ -6,9 +6,48 @@ transformations:
   - type: add_condition
     conditions: &report {kind: 'admin#reports#activity'}
 
-  - type: add_condition
+  # GKE has the method `io.k8s.core.v1.pods.exec.create` for the resource `core/v1/namespaces/shop/pods/web/exec`.
+  - type: nest
     rule_conditions: [{type: logsource, product: kubernetes}]
-    conditions: {protoPayload.serviceName: k8s.io}
+    items:
+      - type: add_condition
+        conditions: {protoPayload.serviceName: k8s.io}
+      - type: replace_string
+        field_name_conditions: [{type: include_fields, fields: [verb]}]
+        regex: &word '^([\w.-]+\*?)$'
+        replacement: '*.\1'
+      - type: replace_string
+        field_name_conditions: [{type: include_fields, fields: [objectRef.resource, objectRef.subresource]}]
+        regex: *word
+        replacement: '*.\1.*'
+      - type: replace_string
+        field_name_conditions: [{type: include_fields, fields: [apiGroup, objectRef.apiGroup]}]
+        regex: *word
+        replacement: '\1/*'
+      - type: replace_string
+        field_name_conditions: [{type: include_fields, fields: [objectRef.namespace]}]
+        regex: *word
+        replacement: '*/namespaces/\1/*'
+      # The status has the codes of gRPC.
+      - type: map_string
+        field_name_conditions: [{type: include_fields, fields: [responseStatus.code]}]
+        mapping: {'401': '16', '403': '7', '404': '5', '409': ['6', '10']}
+      - type: field_name_mapping
+        mapping:
+          verb: protoPayload.methodName
+          objectRef.resource: protoPayload.methodName
+          objectRef.subresource: protoPayload.methodName
+          apiGroup: protoPayload.resourceName
+          objectRef.apiGroup: protoPayload.resourceName
+          objectRef.namespace: protoPayload.resourceName
+          responseStatus.code: protoPayload.status.code
+          user.username: protoPayload.authenticationInfo.principalEmail
+          userAgent: protoPayload.requestMetadata.callerSuppliedUserAgent
+          sourceIPs: protoPayload.requestMetadata.callerIp
+          hostPath: requestObject.spec.volumes.hostPath.path
+          capabilities: requestObject.spec.containers.securityContext.capabilities.add
+      - type: field_name_prefix_mapping
+        mapping: {requestObject.: protoPayload.request., responseObject.: protoPayload.response.}
 
   - type: nest
     rule_cond_op: or
@@ -54,5 +93,8 @@ transformations:
           protoPayload.Servicename: [protoPayload.serviceName, id.applicationName]
           protoPayload.serviceName: id.applicationName
           protoPayload.metadata.event.eventName: events.name
+          new_value: ['protoPayload.metadata.event.parameter.[name=NEW_VALUE].value', 'events.parameters.[name=NEW_VALUE].value']
+          old_value: ['protoPayload.metadata.event.parameter.[name=OLD_VALUE].value', 'events.parameters.[name=OLD_VALUE].value']
+          setting_name: ['protoPayload.metadata.event.parameter.[name=SETTING_NAME].value', 'events.parameters.[name=SETTING_NAME].value']
       - type: field_name_prefix_mapping
         mapping: {data.protoPayload.: protoPayload.}
