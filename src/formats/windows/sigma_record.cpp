@@ -80,10 +80,13 @@ bool SigmaRecord::has_marker(const codec::DecodeOptions& options, std::string_vi
       .event_id = needs_type,
       .event_type = needs_type && !options.ignores_type_members && options.event_type == event_type};
   const char* const end = json.data() + json.size();
+  bool has_executable = false;
   for (const char* at = next_marker_quote(&json.front(), end); at + 1 < end; at = next_marker_quote(at + 1, end)) {
     if (begins_with_marker({at + 1, end}, types)) return true;
+    has_executable = has_executable || std::string_view(at + 1, end).starts_with("executable\"");
   }
-  return false;
+  // Only the records of processes are searched a second time, for the markers of Auditbeat.
+  return has_executable && (json.contains(R"("auditd")") || json.contains(R"("process_started")"));
 }
 
 std::unique_ptr<SigmaRecord> SigmaRecord::read(const codec::DecodeOptions& options, std::string_view json) {

@@ -1,4 +1,5 @@
 # The Elastic Common Schema: the Sysmon, Security and PowerShell pipelines of Winlogbeat and Elastic Agent, Elastic Defend and Auditbeat.
+# auditd.yml selects the audit events of Auditbeat.
 # formats/windows/layouts/ecs.cpp restores the Windows items that are split into several fields.
 name: ECS
 vars:
@@ -9,17 +10,17 @@ transformations:
     conditions:
       EventID: null
       host.os.type: [windows, linux, macos]
-      event.category: [process, file, network, library, registry]
+      event.category: [process, file, network, library, driver, registry]
       process.executable|exists: true
-  - type: add_condition
-    rule_conditions: [{type: logsource, product: linux, service: auditd}]
-    conditions: {event.module: auditd}
   - type: add_condition
     rule_conditions: [{type: logsource, product: windows, category: process_creation}]
     conditions: {EventID: null, host.os.type: windows, event.category: process, event.type: start}
   - type: add_condition
     rule_conditions: [{type: logsource, product: windows, category: file_event}]
     conditions: {EventID: null, host.os.type: windows, event.category: file, event.type: creation}
+  - type: add_condition
+    rule_conditions: [{type: logsource, product: windows, category: file_event}]
+    conditions: {EventID: null, host.os.type: windows, event.category: file, event.action: overwrite}
   - type: add_condition
     rule_conditions: [{type: logsource, product: windows, category: file_delete}]
     conditions: {EventID: null, host.os.type: windows, event.category: file, event.type: deletion}
@@ -33,14 +34,25 @@ transformations:
     rule_conditions: [{type: logsource, product: windows, category: image_load}]
     conditions: {EventID: null, host.os.type: windows, event.category: library}
   - type: add_condition
+    rule_conditions: [{type: logsource, product: windows, category: driver_load}]
+    conditions: {EventID: null, host.os.type: windows, event.category: driver}
+  # Defend also logs reads and exports of keys.
+  - type: add_condition
     rule_conditions: [{type: logsource, product: windows, category: registry_event}]
-    conditions: {EventID: null, host.os.type: windows, event.category: registry}
+    conditions: {EventID: null, host.os.type: windows, event.category: registry, event.type: [change, creation, deletion, null], event.action|neq: save}
   - type: add_condition
     rule_conditions: [{type: logsource, product: windows, category: registry_set}]
-    conditions: {EventID: null, host.os.type: windows, event.category: registry, event.type: change}
-  - type: add_condition
+    conditions: {EventID: null, host.os.type: windows, event.category: registry, event.type: change, event.action|neq: save}
+  # A fork has the command line of its parent. Defend can combine it with the exec in one event.
+  - type: nest
     rule_conditions: [{type: logsource, product: linux, category: process_creation}]
-    conditions: {EventID: null, host.os.type: linux, event.category: process, event.type: start}
+    items: &executed
+      - type: add_condition
+        template: true
+        conditions: {EventID: null, host.os.type: $product, event.category: process, event.type: start, event.action|neq: [fork, fork_event], auditd: null}
+      - type: add_condition
+        template: true
+        conditions: {EventID: null, host.os.type: $product, event.category: process, event.type: start, event.action: [exec, exec_event]}
   - type: add_condition
     rule_conditions: [{type: logsource, product: linux, category: file_event}]
     conditions: {EventID: null, host.os.type: linux, event.category: file, event.type: creation}
@@ -49,10 +61,17 @@ transformations:
     conditions: {EventID: null, host.os.type: linux, event.category: file, event.type: deletion}
   - type: add_condition
     rule_conditions: [{type: logsource, product: linux, category: network_connection}]
-    conditions: {EventID: null, host.os.type: linux, event.category: network, event.type: start}
+    conditions: {EventID: null, host.os.type: linux, event.category: network, event.type: start, auditd: null}
   - type: add_condition
+    rule_conditions: [{type: logsource, product: linux, category: network_connection}]
+    conditions: {event.dataset: socket, event.action: network_flow, flow.final: true}
+  - type: nest
     rule_conditions: [{type: logsource, product: macos, category: process_creation}]
-    conditions: {EventID: null, host.os.type: macos, event.category: process, event.type: start}
+    items: *executed
+  # On macOS, Defend has no action `creation`.
+  - type: add_condition
+    rule_conditions: [{type: logsource, product: macos, category: file_event}]
+    conditions: {EventID: null, host.os.type: macos, event.category: file, event.action: modification}
   - type: add_condition
     rule_conditions: [{type: logsource, product: macos, category: file_event}]
     conditions: {EventID: null, host.os.type: macos, event.category: file, event.type: creation}
@@ -81,6 +100,22 @@ transformations:
     mapping:
       User: user.name
       Initiated: network.direction
+  # TargetObject has Sysmon's spelling. A rule with another one is also tested against the sensor's own path.
+  - type: nest
+    rule_conditions: [{type: logsource, product: windows}]
+    items:
+      - type: replace_string
+        field_name_conditions: [{type: include_fields, fields: [TargetObject]}]
+        regex: '^HKCR\\'
+        replacement: 'HKLM\\SOFTWARE\\Classes\\'
+      - type: field_name_mapping
+        detection_item_conditions: &other_spelling
+          - {type: match_string, cond: any, pattern: '(?i)(.*[^t])?controlset|.*(hkey_|hkcu|registry\\+(machine|user))'}
+        detection_item_cond_not: true
+        mapping: {TargetObject: registry.path}
+      - type: field_name_mapping
+        detection_item_conditions: *other_spelling
+        mapping: {TargetObject: [TargetObject, registry.path]}
   - type: field_name_mapping
     rule_cond_op: or
     rule_conditions:
@@ -103,7 +138,6 @@ transformations:
       SourceProcessId: process.pid
       TargetFilename: file.path
       ImageLoaded: [file.path, dll.path]
-      TargetObject: registry.path
       PipeName: file.name
       QueryName: dns.question.name
       QueryResults: dns.answers.data
@@ -126,6 +160,10 @@ transformations:
       Description: process.pe.description
       FileVersion: process.pe.file_version
       Product: process.pe.product
+  - type: map_string
+    rule_conditions: [{type: logsource, product: windows}]
+    field_name_conditions: [{type: include_fields, fields: [SignatureStatus]}]
+    mapping: {Valid: trusted, valid: trusted, Expired: errorExpired, expired: errorExpired}
   - type: field_name_mapping
     rule_cond_op: or
     rule_conditions:
@@ -135,11 +173,11 @@ transformations:
       OriginalFileName: [file.pe.original_file_name, dll.pe.original_file_name]
       Company: file.pe.company
       Description: file.pe.description
-      FileVersion: file.pe.file_version
+      FileVersion: [file.pe.file_version, dll.pe.file_version]
       Product: file.pe.product
       Signed: [file.code_signature.signed, dll.code_signature.exists]
       Signature: [file.code_signature.subject_name, dll.code_signature.subject_name]
-      SignatureStatus: file.code_signature.status
+      SignatureStatus: [file.code_signature.status, dll.code_signature.status]
   - type: field_name_mapping
     rule_conditions: [{type: logsource, category: raw_access_thread}]
     mapping:
@@ -156,9 +194,21 @@ transformations:
     rule_conditions: [{type: logsource, category: ps_script}]
     mapping:
       Path: file.path
+  - type: map_string
+    rule_conditions: [{type: logsource, product: windows, service: security}]
+    field_name_conditions: [{type: include_fields, fields: [Keywords]}]
+    mapping: {'0x8010000000000000': failure, '0x8020000000000000': success}
+  # The ingest pipeline turns `%%4417 %%4418` into ["4417", "4418"].
+  - type: replace_string
+    rule_conditions: [{type: logsource, product: windows, service: security}]
+    field_name_conditions: [{type: include_fields, fields: [AccessList]}]
+    regex: '^\*?%%(\d+)\*?$'
+    replacement: '\1'
   - type: field_name_mapping
     rule_conditions: [{type: logsource, product: windows, service: security}]
     mapping:
+      Application: process.executable
+      Keywords: event.outcome
       ProcessName: process.executable
       NewProcessName: process.executable
       ParentProcessName: process.parent.executable

@@ -1,4 +1,5 @@
 // Elastic's ingest pipelines split some items into several ECS fields, and then remove them.
+#include <algorithm>
 #include <charconv>
 
 #include "formats/windows/layouts/layouts.h"
@@ -52,6 +53,41 @@ std::string ecs_registry_details(FlatEvent& event) {
   if (parsed.ec != std::errc() || !type.ends_with("WORD")) return std::string(text);
   if (type.ends_with("DWORD")) return fmt::format("DWORD (0x{:08x})", number);
   return fmt::format("QWORD (0x{:08x}-0x{:08x})", number >> 32U, number & UINT32_MAX);
+}
+
+bool begins_with_key(std::string_view path, std::string_view key) {
+  const auto upper = [](char c) { return c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c; };
+  return std::ranges::equal(path.substr(0, key.size()), key, {}, upper) &&
+         (path.size() == key.size() || path[key.size()] == '\\');
+}
+
+/// As Sysmon writes it, which abbreviates the hive and names the link to the control set.
+std::string sysmon_registry_path(std::string path, std::string_view user_id) {
+  const std::string own_hive = user_id.starts_with("S-") ? fmt::format("HKU\\{}", user_id) : "HKCU";
+  const std::pair<std::string_view, std::string_view> hives[] = {{"HKEY_LOCAL_MACHINE", "HKLM"},
+                                                                 {R"(\REGISTRY\MACHINE)", "HKLM"},
+                                                                 {"HKEY_USERS", "HKU"},
+                                                                 {R"(\REGISTRY\USER)", "HKU"},
+                                                                 {"HKEY_CLASSES_ROOT", "HKCR"},
+                                                                 {"HKEY_CURRENT_USER", own_hive},
+                                                                 {"HKCU", own_hive}};
+  for (const auto& [written, hive] : hives) {
+    if (begins_with_key(path, written)) path.replace(0, written.size(), hive);
+  }
+  // An event does not tell which of the numbered sets is the current one.
+  static constexpr std::string_view system = R"(HKLM\SYSTEM\)", set = R"(HKLM\SYSTEM\CONTROLSET)";
+  const std::string number = path.substr(std::min(set.size(), path.size()), 3);
+  if (number.size() == 3 && std::ranges::all_of(number, [](char c) { return c >= '0' && c <= '9'; }) &&
+      begins_with_key(path, std::string(set) + number))
+    path.replace(system.size(), set.size() + number.size() - system.size(), "CurrentControlSet");
+  return path;
+}
+
+void restore_sensor_registry(FlatEvent& event) {
+  const std::string_view path = text_at(event, "registry.path");
+  if (path.empty()) return;
+  add_default(event, "TargetObject", sysmon_registry_path(std::string(path), text_at(event, "user.id")));
+  if (text_at(event, "event.action") == "modification") add_default(event, "EventType", "SetValue");
 }
 
 void restore_ecs_connection(FlatEvent& event) {
@@ -126,6 +162,7 @@ bool restore_ecs(FlatEvent& event) {
   if (!is_logged && !is_from_sensor) return false;
   set_default(event, SystemField::computer, text_at(event, "host.name"));
   if (is_from_sensor || event.get(SystemField::provider) == sysmon_provider) restore_ecs_sysmon(event);
+  if (is_from_sensor) restore_sensor_registry(event);
   if (!value_at(event, "powershell").is_missing()) restore_ecs_powershell(event);
   return true;
 }

@@ -41,7 +41,9 @@ std::string_view LayoutReader::read(EventJsonReader::Found found, codec::LogReco
   if (found.winlog) restore_winlogbeat(event_);
   if (has_id) restore_fluent_bit(event_);
   if (has_id && !found.items) restore_string_inserts(event_);
-  is_wrapped_ = restore_ecs(event_) || (is_splunk && value_at(event_, "result").kind() == data::Kind::map);
+  const bool is_auditbeat = !has_id && restore_auditbeat(event_);
+  is_wrapped_ =
+      restore_ecs(event_) || is_auditbeat || (is_splunk && value_at(event_, "result").kind() == data::Kind::map);
   return {};
 }
 

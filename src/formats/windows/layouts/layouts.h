@@ -12,6 +12,8 @@ void restore_fluent_bit(FlatEvent& event);
 void restore_string_inserts(FlatEvent& event);
 /// False: the record is not an ECS document of a Windows host.
 bool restore_ecs(FlatEvent& event);
+/// False: the record is neither an audit event nor the start of a process. It need not be from Windows.
+bool restore_auditbeat(FlatEvent& event);
 /// False: the record is not a search result. It may be one of any source type.
 bool restore_splunk(FlatEvent& event);
 /// Also applies to an event that was read only up to its time.
