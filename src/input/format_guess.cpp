@@ -154,7 +154,9 @@ const FormatDescriptor* format_of_first_line(std::string_view bytes, const Forma
   const std::string_view line = bytes.substr(0, bytes.find('\n'));
   if (line.empty()) return &evt_format();
   if (line.starts_with('[') && lines_format().detection.matches(line)) return &lines_format();
-  if (line.starts_with('{') || line.starts_with('[') || is_event_stream_line(line)) return &json_lines_format();
+  // An IPv6 address such as ::1 is not the comment of an event stream.
+  const bool is_event_stream = !line.starts_with("::") && is_event_stream_line(line);
+  if (line.starts_with('{') || line.starts_with('[') || is_event_stream) return &json_lines_format();
   if (is_above_csv(line)) return &csv_format();
   if (is_of_evt(line)) return &evt_format();
   if (const FormatDescriptor* const log = formats.detect(DetectionStage::first_line, line)) return log;

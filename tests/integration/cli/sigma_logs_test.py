@@ -190,6 +190,11 @@ class Input(Logs):
         for keyword, log, count in [("GET /admin", CLF, 1), ("app[9]: new", SYSLOG, 1), ("group*new", SYSLOG, 0), ('x"y', 'a=1 b="x\\"y"\n', 1)]:
             self.assertEqual(len(self.detect([rule("linux//" if log != CLF else "/webserver/", [keyword])], log)), count, keyword)
 
+    def test_an_access_log_may_start_with_an_ipv6_address(self):
+        for address in ("::1", "::ffff:198.51.100.7"):
+            log = CLF.replace("198.51.100.7", address)
+            self.assertEqual(len(self.detect([rule("/webserver/", {"c-ip": address})], log)), 1, address)
+
     def test_every_zeek_record_has_the_path(self):
         self.assertEqual(len(self.detect([rule("zeek//dns", {"_path": "dns"})], zeek("dns", DNS, 9000))), 9000)
 
