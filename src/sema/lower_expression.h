@@ -132,6 +132,9 @@ void warn_unknown_field(Analysis& analysis, const vpl::Name& name, const Shape& 
 [[nodiscard]] Typed as_time(const Analysis& analysis, const Scope& scope, const vpl::Expression& expression, Typed lowered, expr::TimesIn times);
 /// The sides of an operator: where one is a time, a field that supplies the event time on the other side is one too.
 void match_times(Analysis& analysis, const Scope& scope, const vpl::Binary& node, Typed& left, Typed& right);
+/// Records an input field beside a duration, where an int would be of no use. Declared and computed fields keep their type.
+void note_duration_field(Analysis& analysis, const Scope& scope, vpl::BinaryOperator op,
+                         const vpl::Expression& written);
 /// `object.name` (lower_member.cpp).
 [[nodiscard]] Typed lower_member(Analysis& analysis, Scope& scope, const vpl::Member& member, SourceSpan at);
 

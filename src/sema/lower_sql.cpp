@@ -1,5 +1,8 @@
 #include "sema/lower_sql.h"
 
+#include <algorithm>
+#include <array>
+
 #include "base/written_time.h"
 #include "catalog/sql_names.h"
 #include "expr/sql_operation.h"
@@ -38,6 +41,22 @@ catalog::ExpressionPtr sql_time(const catalog::ExpressionPtr& value, expr::TimeS
   return parsed ? expr::literal(data::Value::timestamp(*parsed)) : time;
 }
 
+/// A column that is compared with an INTERVAL is read as a duration, as in VPL.
+void note_duration_columns(Analysis& analysis, const Scope& scope, std::string_view name,
+                           const vpl::CallExpression& call, const std::vector<catalog::ExpressionPtr>& operands) {
+  constexpr std::array<std::string_view, 7> comparisons{"=", "<>", "<", "<=", ">", ">=", "between"};
+  const auto is_interval = [](const catalog::ExpressionPtr& each) {
+    return each->constant() != nullptr && each->constant()->kind() == data::Kind::duration;
+  };
+  if (std::ranges::count(comparisons, name) == 0 || std::ranges::none_of(operands, is_interval)) return;
+  for (const vpl::Argument& argument : call.arguments) {
+    const auto* const inner = std::get_if<vpl::CallExpression>(&argument.value->node);
+    const std::string* const callee = inner == nullptr ? nullptr : bare_name(*inner->callee);
+    const bool is_parsed = callee != nullptr && sql_time_site(catalog::without_sql_prefix(*callee));
+    note_duration_field(analysis, scope, vpl::BinaryOperator::equal, is_parsed ? *inner->arguments[0].value : *argument.value);
+  }
+}
+
 void check_sql_constants(Analysis& analysis, const catalog::FunctionDescriptor& function,
                          const std::vector<catalog::ExpressionPtr>& operands, SourceSpan at) {
   std::vector<const data::Value*> constants;
@@ -63,6 +82,7 @@ Typed lower_sql_call(Analysis& analysis, Scope& scope, const vpl::CallExpression
   std::vector<catalog::ExpressionPtr> operands;
   operands.reserve(call.arguments.size());
   for (const vpl::Argument& each : call.arguments) operands.push_back(sql_operand(analysis, scope, *each.value));
+  note_duration_columns(analysis, scope, name, call, operands);
   if (name == "result")
     return {(bare_name(*call.arguments[0].value) != nullptr ? &sql_value : &expr::sql_result)(operands[0]), {}};
   if (std::optional<expr::TimeSite> site = sql_time_site(name)) return {sql_time(operands[0], std::move(*site)), {}};

@@ -80,7 +80,8 @@ void match_time(const Analysis& analysis, const Scope& scope, vpl::BinaryOperato
   if (!site.field.empty()) side.expression = expr::as_time(std::move(side.expression), std::move(site));
 }
 
-/// Records an input field beside a duration, where an int would be of no use. Declared and computed fields keep their type.
+}  // namespace
+
 void note_duration_field(Analysis& analysis, const Scope& scope, vpl::BinaryOperator op,
                          const vpl::Expression& written) {
   using Op = vpl::BinaryOperator;
@@ -101,8 +102,6 @@ void note_duration_field(Analysis& analysis, const Scope& scope, vpl::BinaryOper
   if (!alias->second.type.empty()) analysis.bound.duration_fields[alias->second.type].insert(field);
   else if (scope.shape->find(field) == nullptr) analysis.input_durations.insert(field);
 }
-
-}  // namespace
 
 bool is_event_timestamp(const Analysis& analysis, const Scope& scope, const vpl::Expression& expression) {
   if (const std::string* name = bare_name(expression)) {

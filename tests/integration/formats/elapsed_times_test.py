@@ -51,6 +51,12 @@ class Files(Sheets):
         self.save([(each, "General") for each in ("PT25H30M", "P1DT1M", "PT1.5S", "P1M", "PT")])
         self.assertEqual(self.column("took", "T", rules=DECLARED), [1530 * MINUTE_NS, 1441 * MINUTE_NS, 1_500_000_000, "P1M", "PT"])
 
+    def test_sql_compares_with_an_interval(self):
+        self.save([(0.03125, "[h]:mm"), (1.5, "[h]:mm")])
+        for condition in ("took > INTERVAL '1' HOUR", "INTERVAL '36' HOUR = took", "took <> INTERVAL '45' MINUTE", "t.took BETWEEN INTERVAL '1' DAY AND INTERVAL '2' DAY"):
+            with self.subTest(condition):
+                self.assertEqual(self.column("id", "T", rules=f"SELECT id FROM T AS t WHERE {condition}"), [2])
+
     def test_sql_scales_an_interval_by_the_days(self):
         self.save([(0.03125, "[h]:mm"), (1.5, "[h]:mm")])
         self.assertEqual(self.column("id", "T", rules="SELECT id FROM T WHERE took * INTERVAL '1' DAY > INTERVAL '1' HOUR"), [2])
