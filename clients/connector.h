@@ -30,10 +30,12 @@ struct Host {
       : connector(view(host.connector)),
         identity(view(host.identity)),
         egress(host.egress),
-        generation(host.generation) {}
+        generation(host.generation),
+        tokens(host.tokens) {}
   std::string connector, identity;
   Egress egress;
   std::uint64_t generation;
+  const varpulis_tokens* tokens;
 };
 
 /// Of a sink that has found a higher generation than its own.

@@ -39,7 +39,7 @@ constexpr varpulis_connector transactions = {.source = nullptr, .sink = &sink_cl
 }  // namespace
 }  // namespace varpulis::clients::kafka
 
-const varpulis_connector* varpulis_connector_3(varpulis_text type) {
+const varpulis_connector* varpulis_connector_4(varpulis_text type) {
   using namespace varpulis::clients;
   if (view(type) == "kafka") return &kafka::connector;
   if (view(type) == "kafka, packed members") return &kafka::source;

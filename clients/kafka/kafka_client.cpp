@@ -80,6 +80,12 @@ bool is_secret(std::string_view option) {
   return option.find("password") != std::string_view::npos || option.find("secret") != std::string_view::npos || option.find("pem") != std::string_view::npos || option.find("oauthbearer") != std::string_view::npos;
 }
 
+/// This message of librdkafka does not contain the value.
+bool lacks_feature(std::string_view message) {
+  return message.starts_with("Configuration property") &&
+         message.find("not supported in this build") != std::string_view::npos;
+}
+
 /// librdkafka does not list the values that it accepts.
 const char* valid_values_hint(std::string_view option) {
   if (option == "security.protocol") return "use plaintext, ssl, sasl_plaintext or sasl_ssl";
@@ -96,6 +102,12 @@ bool set(rd_kafka_conf_t& configuration, std::string_view parameter, const std::
   if (result == RD_KAFKA_CONF_UNKNOWN)
     cause += std::string("is not a kafka connector parameter, and librdkafka ") + rd_kafka_version_str() +
              " has no option `" + option + "`. Hint: `varpulis connector info kafka` lists the parameters";
+  else if (lacks_feature(said.data()))
+    cause += std::string("is not available with librdkafka ") + rd_kafka_version_str() + ": " + said.data() +
+             (option.starts_with("sasl.oauthbearer.")
+                  ? ". Hint: client credentials work with any build if you set only the `sasl_oauthbearer_` parameters "
+                    "that `varpulis connector info kafka` lists"
+                  : ". Hint: remove the parameter, or install another build of the library");
   else
     cause += is_secret(option)
                  ? "has an invalid value. Hint: see the librdkafka configuration reference"
@@ -117,7 +129,7 @@ bool add_sign_in(rd_kafka_conf_t& configuration, const Settings& settings, std::
   return set(configuration, "sasl_mechanism", "sasl.mechanism", settings.get("sasl_mechanism", has_user ? "PLAIN" : "GSSAPI"), cause);
 }
 
-bool is_allowed(const Settings& settings, std::string& cause) {
+bool is_allowed(const Settings& settings, const Host& host, std::string& cause) {
   for (const auto& [parameter, value] : settings.all()) {
     const bool is_known =
         contains(ours, parameter) || contains(of_formats, parameter) || contains(of_everybody, parameter) ||
@@ -129,10 +141,10 @@ bool is_allowed(const Settings& settings, std::string& cause) {
     }
   }
   const std::string mechanism = settings.get("sasl_mechanism", "PLAIN");
-  if (mechanism == "PLAIN" || mechanism.starts_with("SCRAM-")) return true;
+  if (mechanism == "PLAIN" || mechanism.starts_with("SCRAM-") || host.tokens != nullptr) return true;
   cause =
-      "this server allows only SASL mechanisms that use no local files (PLAIN, SCRAM-SHA-256, SCRAM-SHA-512), but "
-      "`sasl_mechanism` is " +
+      "this server allows only SASL mechanisms that use no local files (PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, "
+      "OAUTHBEARER with client credentials, AWS_MSK_IAM), but `sasl_mechanism` is " +
       mechanism;
   return false;
 }
@@ -180,7 +192,7 @@ std::string_view without_times(std::string_view reason) { return reason.substr(0
 std::unique_ptr<Client> Client::open(const Settings& settings, const Host& host, Use use, const Fixed& fixed, std::string& cause,
                                      Reports reports) {
   if (!is_library_safe(use, cause)) return nullptr;
-  if (host.egress.is_limited() && !is_allowed(settings, cause)) return nullptr;
+  if (host.egress.is_limited() && !is_allowed(settings, host, cause)) return nullptr;
   if (settings.get("brokers").empty()) {
     cause = "missing parameter `brokers`. Hint: add `brokers: \"host:9092\"`";
     return nullptr;
@@ -212,11 +224,13 @@ std::unique_ptr<Client> Client::open(const Settings& settings, const Host& host,
     return nullptr;
   }
   static_cast<void>(configuration.release());
+  if (host.tokens != nullptr) client->tokens_ = std::make_unique<TokenSubscription>(*host.tokens, *client->client_);
   return client;
 }
 
 Client::~Client() {
   if (client_ == nullptr) return;
+  tokens_ = nullptr;
   topic_ = nullptr;
   if (rd_kafka_type(client_) == RD_KAFKA_PRODUCER) rd_kafka_purge(client_, RD_KAFKA_PURGE_F_QUEUE | RD_KAFKA_PURGE_F_INFLIGHT);
   rd_kafka_destroy_flags(client_, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);
@@ -244,9 +258,12 @@ int Client::connect(int socket, const sockaddr* address, int size, const char* b
 }
 
 void Client::note(rd_kafka_resp_err_t error, std::string_view reason) {
+  const bool is_token_rejected = tokens_ != nullptr && error == RD_KAFKA_RESP_ERR__AUTHENTICATION;
+  const std::string text =
+      is_token_rejected ? tokens_->reject(without_times(reason)) : std::string(without_times(reason));
   const MutexLock lock(mutex_);
   if (error == RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN) is_cut_off_ = true;
-  else trouble_ = without_times(reason);
+  else trouble_ = text;
   // Up to 2.6.0 the library repeats a nonce, which brokers from 4.0 on do not let pass.
   constexpr int first_right = 0x02060100;
   if (trouble_.ends_with("mechanism SCRAM-SHA-256") || trouble_.ends_with("mechanism SCRAM-SHA-512")) {
@@ -273,11 +290,13 @@ std::string Client::why(rd_kafka_resp_err_t error) {
   rd_kafka_poll(client_, 0);
   std::array<char, 512> fatal{};
   if (rd_kafka_fatal_error(client_, fatal.data(), fatal.size()) != RD_KAFKA_RESP_ERR_NO_ERROR) return std::string(without_times(fatal.data()));
+  std::string no_token = tokens_ == nullptr ? std::string() : tokens_->why_missing();
   const MutexLock lock(mutex_);
   if (!refusal_.empty()) return refusal_;
   // That no broker answers has a reason, which came before.
   const bool is_silence = error == RD_KAFKA_RESP_ERR__TRANSPORT || error == RD_KAFKA_RESP_ERR__TIMED_OUT || error == RD_KAFKA_RESP_ERR__MSG_TIMED_OUT || error == RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN ||
-                          error == RD_KAFKA_RESP_ERR__WAIT_COORD;
+                          error == RD_KAFKA_RESP_ERR__WAIT_COORD || error == RD_KAFKA_RESP_ERR__AUTHENTICATION;
+  if (!no_token.empty() && (is_silence || error == RD_KAFKA_RESP_ERR__TIMED_OUT_QUEUE)) return no_token;
   return is_silence && !trouble_.empty() ? trouble_ : rd_kafka_err2str(error);
 }
 

@@ -9,6 +9,7 @@
 
 #include "base/mutex.h"
 #include "clients/connector.h"
+#include "clients/kafka/kafka_tokens.h"
 
 namespace varpulis::clients::kafka {
 
@@ -68,6 +69,7 @@ class Client {
   std::string refusal_ VARPULIS_GUARDED_BY(mutex_);  // an address that this program may not reach
   bool is_cut_off_ VARPULIS_GUARDED_BY(mutex_) = false;
   rd_kafka_t* client_ = nullptr;
+  std::unique_ptr<TokenSubscription> tokens_;  // null: the host supplies none
   std::string topic_name_;
   Owned<rd_kafka_topic_t> topic_;  // of that name
 };

@@ -41,7 +41,7 @@ std::string refusal_of_subject(std::string_view subject) {
 
 }  // namespace varpulis::clients
 
-extern "C" const varpulis_connector* varpulis_connector_3(varpulis_text type) {
+extern "C" const varpulis_connector* varpulis_connector_4(varpulis_text type) {
   using namespace varpulis::clients;
   const std::string_view name = view(type);
   if (name == "nats_stream") return &nats_stream_connector;

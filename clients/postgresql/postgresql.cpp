@@ -103,7 +103,7 @@ constexpr varpulis_connector changes_connector = {
 
 extern "C" const varpulis_lookup_client* varpulis_lookup_2() { return &varpulis::clients::client; }
 
-extern "C" const varpulis_connector* varpulis_connector_3(varpulis_text type) {
+extern "C" const varpulis_connector* varpulis_connector_4(varpulis_text type) {
   const std::string_view name = varpulis::clients::view(type);
   return name == "database"       ? &varpulis::clients::database_connector
          : name == "postgres_cdc" ? &varpulis::clients::changes_connector

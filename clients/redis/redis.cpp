@@ -77,7 +77,7 @@ varpulis_result reach_redis(const varpulis_settings* settings, const varpulis_ho
 
 extern "C" const varpulis_lookup_client* varpulis_lookup_2() { return &varpulis::clients::client; }
 
-extern "C" const varpulis_connector* varpulis_connector_3(varpulis_text type) {
+extern "C" const varpulis_connector* varpulis_connector_4(varpulis_text type) {
   using namespace varpulis::clients;
   const std::string_view name = view(type);
   if (name == "redis_stream") return &redis_stream_connector;

@@ -94,6 +94,6 @@ constexpr varpulis_connector database_connector = {.source = &source_client<Sour
 
 extern "C" const varpulis_lookup_client* varpulis_lookup_2() { return &varpulis::clients::client; }
 
-extern "C" const varpulis_connector* varpulis_connector_3(varpulis_text type) {
+extern "C" const varpulis_connector* varpulis_connector_4(varpulis_text type) {
   return varpulis::clients::view(type) == "database" ? &varpulis::clients::database_connector : nullptr;
 }

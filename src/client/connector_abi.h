@@ -17,12 +17,33 @@ struct varpulis_settings {
   std::size_t count;
 };
 
+/// The state of a bearer token that the program keeps current. Valid during the call that passes it.
+struct varpulis_token {
+  varpulis_text value;      // the latest one, which may have expired; empty: none was issued yet
+  std::int64_t expires_ms;  // since 1970
+  varpulis_settings extensions;
+  varpulis_text failure;  // why there is no newer one; empty: the last attempt succeeded
+};
+using varpulis_take_token = void (*)(void* to, const varpulis_token* token);
+
+/// Thread-safe; outlives the source or sink. `take` must not call these functions.
+struct varpulis_tokens {
+  void* from;
+  /// Calls `take` at once, and then from another thread after each attempt to renew the token, until unsubscribe().
+  void (*subscribe)(void* from, void* to, varpulis_take_token take);
+  void (*unsubscribe)(void* from, void* to);
+  /// A server has rejected the token, which is therefore renewed early.
+  void (*reject)(void* from);
+  varpulis_text rejection_hint;
+};
+
 /// The program that asks.
 struct varpulis_host {
   varpulis_text connector;        // its name there
   varpulis_text identity;         // of the program's state, for ever: by this the other side may know it again; empty: it has none
   const varpulis_egress* egress;  // null: every address and file can be used
   std::uint64_t generation;       // of sinks, as in src/catalog/sink.h
+  const varpulis_tokens* tokens;  // null: the program supplies none
 };
 
 enum varpulis_result : int {
@@ -115,9 +136,9 @@ struct varpulis_connector {
 };
 
 /// The entry point of such a part: by the connector type, as a part may have several. Null: it has another one. The number counts versions of this header.
-[[gnu::visibility("default")]] const varpulis_connector* varpulis_connector_3(varpulis_text type);
+[[gnu::visibility("default")]] const varpulis_connector* varpulis_connector_4(varpulis_text type);
 }
 
 namespace varpulis::client {
-inline constexpr const char* connector_symbol = "varpulis_connector_3";
+inline constexpr const char* connector_symbol = "varpulis_connector_4";
 }

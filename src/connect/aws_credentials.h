@@ -14,6 +14,7 @@ class AwsEnvironment {
   explicit AwsEnvironment(bool is_visible) : is_visible_(is_visible) {}
   /// The value of the first of these variables that is not empty.
   [[nodiscard]] std::string get(std::initializer_list<const char*> names, std::string_view otherwise = {}) const;
+  [[nodiscard]] bool is_visible() const { return is_visible_; }
 
  private:
   bool is_visible_;

@@ -26,22 +26,25 @@ std::string aws_error_hint(std::string_view code, std::string_view region) {
 
 }  // namespace
 
-Result<std::unique_ptr<AwsService>> AwsService::open(const catalog::ConnectorSettings& settings, std::string_view service, std::string_view host, std::shared_ptr<const net::Egress> egress) {
-  std::unique_ptr<AwsService> result(new AwsService());
-  result->service_ = service;
-  const bool may_read = egress == nullptr;
-  result->region_ = text_of(settings, "region");
-  const AwsEnvironment environment(may_read);
-  if (result->region_.empty()) result->region_ = environment.get({"AWS_REGION", "AWS_DEFAULT_REGION"}, "us-east-1");
+Result<AwsCredentialProvider> aws_credentials_of(const catalog::ConnectorSettings& settings,
+                                                 const AwsEnvironment& environment, std::string_view region) {
   AwsCredentials given{.access_key = std::string(text_of(settings, "access_key")),
                        .secret_key = Secret(text_of(settings, "secret_key")),
                        .session_token = Secret(text_of(settings, "session_token"))};
-  result->credentials_ = AwsCredentialProvider::find(std::move(given), environment, result->region_);
-  if (!result->credentials_) {
-    return Error(ErrorCode::permission_denied,
-                 fmt::format("no AWS credentials found. Hint: set `access_key` and `secret_key`{}",
-                             may_read ? fmt::format(", or {}", aws_credential_sources) : ""));
-  }
+  if (std::optional<AwsCredentialProvider> found = AwsCredentialProvider::find(std::move(given), environment, region))
+    return std::move(*found);
+  return Error(ErrorCode::permission_denied,
+               fmt::format("no AWS credentials found. Hint: set `access_key` and `secret_key`{}",
+                           environment.is_visible() ? fmt::format(", or {}", aws_credential_sources) : ""));
+}
+
+Result<std::unique_ptr<AwsService>> AwsService::open(const catalog::ConnectorSettings& settings, std::string_view service, std::string_view host, std::shared_ptr<const net::Egress> egress) {
+  std::unique_ptr<AwsService> result(new AwsService());
+  result->service_ = service;
+  result->region_ = text_of(settings, "region");
+  const AwsEnvironment environment(egress == nullptr);
+  if (result->region_.empty()) result->region_ = environment.get({"AWS_REGION", "AWS_DEFAULT_REGION"}, "us-east-1");
+  VARPULIS_TRY(result->credentials_, aws_credentials_of(settings, environment, result->region_));
   std::string url(text_of(settings, "url"));
   if (url.empty()) {
     url = fmt::format("https://{}", host);

@@ -17,6 +17,12 @@ inline constexpr std::string_view aws_credential_sources =
     "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_ROLE_ARN and AWS_WEB_IDENTITY_TOKEN_FILE, or add both "
     "keys to the profile AWS_PROFILE in the shared credentials file";
 
+/// From the parameters `access_key`, `secret_key` and `session_token`, or else from the environment.
+/// Errors: `permission_denied`, there are none.
+[[nodiscard]] Result<AwsCredentialProvider> aws_credentials_of(const catalog::ConnectorSettings& settings,
+                                                               const AwsEnvironment& environment,
+                                                               std::string_view region);
+
 /// Uses the parameters `url`, `region`, `access_key`, `secret_key` and `session_token`. The environment supplies
 /// missing credentials and a missing region, except to programs with an `egress` rule, which belong to tenants.
 class AwsService {

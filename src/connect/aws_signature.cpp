@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 
+#include <fmt/ranges.h>
 #include <openssl/evp.h>
 #include <openssl/hmac.h>
 
@@ -10,8 +11,6 @@
 
 namespace varpulis::connect {
 namespace {
-
-constexpr std::string_view algorithm = "AWS4-HMAC-SHA256";
 
 std::string in_digits(std::string_view bytes) {
   std::string digits;
@@ -45,6 +44,14 @@ std::string query_of(const AwsRequest& request) {
   std::string text;
   for (const auto& [name, value] : parts) text += fmt::format("{}{}={}", text.empty() ? "" : "&", name, value);
   return text;
+}
+
+std::string signed_headers(const AwsRequest& request) {
+  std::vector<std::string_view> names;
+  names.reserve(request.headers.size());
+  for (const auto& [name, value] : request.headers) names.emplace_back(name);
+  std::ranges::sort(names);
+  return fmt::format("{}", fmt::join(names, ";"));
 }
 
 }  // namespace
@@ -81,24 +88,35 @@ std::string aws_time(EventTime time) {
   return fmt::format("{:04}{:02}{:02}T{:02}{:02}{:02}Z", civil.year, civil.month, civil.day, civil.hour, civil.minute, civil.second);
 }
 
-std::string aws_authorization(const AwsRequest& request, const AwsCredentials& credentials, std::string_view region, std::string_view service) {
+std::string aws_scope(std::string_view time, std::string_view region, std::string_view service) {
+  return fmt::format("{}/{}/{}/aws4_request", time.substr(0, 8), region, service);
+}
+
+std::string aws_signature(const AwsRequest& request, const AwsCredentials& credentials, std::string_view time,
+                          std::string_view region, std::string_view service) {
   std::vector<std::pair<std::string, std::string>> headers = request.headers;
   std::ranges::sort(headers);
-  std::string lines, names, time;
-  for (const auto& [name, value] : headers) {
-    lines += fmt::format("{}:{}\n", name, value);
-    names += fmt::format("{}{}", names.empty() ? "" : ";", name);
+  std::string lines;
+  for (const auto& [name, value] : headers) lines += fmt::format("{}:{}\n", name, value);
+  const std::string canonical = fmt::format("{}\n{}\n{}\n{}\n{}\n{}", request.method, escaped(request.path, true),
+                                            query_of(request), lines, signed_headers(request), sha256(request.body));
+  const std::string to_sign =
+      fmt::format("{}\n{}\n{}\n{}", aws_algorithm, time, aws_scope(time, region, service), sha256(canonical));
+  Secret key(fmt::format("AWS4{}", credentials.secret_key.reveal()));
+  for (const std::string_view part : {time.substr(0, 8), region, service, std::string_view("aws4_request")})
+    key = Secret(hmac(key.reveal(), part));
+  return in_digits(hmac(key.reveal(), to_sign));
+}
+
+std::string aws_authorization(const AwsRequest& request, const AwsCredentials& credentials, std::string_view region,
+                              std::string_view service) {
+  std::string_view time;
+  for (const auto& [name, value] : request.headers) {
     if (name == "x-amz-date") time = value;
   }
-  const std::string canonical = fmt::format("{}\n{}\n{}\n{}\n{}\n{}", request.method, escaped(request.path, true), query_of(request), lines, names, sha256(request.body));
-  const std::string day = time.substr(0, 8);
-  const std::string scope = fmt::format("{}/{}/{}/aws4_request", day, region, service);
-  const std::string to_sign = fmt::format("{}\n{}\n{}\n{}", algorithm, time, scope, sha256(canonical));
-  Secret key(fmt::format("AWS4{}", credentials.secret_key.reveal()));
-  for (const std::string_view part : {std::string_view(day), region, service, std::string_view("aws4_request")})
-    key = Secret(hmac(key.reveal(), part));
-  return fmt::format("{} Credential={}/{}, SignedHeaders={}, Signature={}", algorithm, credentials.access_key, scope,
-                     names, in_digits(hmac(key.reveal(), to_sign)));
+  return fmt::format("{} Credential={}/{}, SignedHeaders={}, Signature={}", aws_algorithm, credentials.access_key,
+                     aws_scope(time, region, service), signed_headers(request),
+                     aws_signature(request, credentials, time, region, service));
 }
 
 }  // namespace varpulis::connect

@@ -40,6 +40,13 @@ struct AwsRequest {
 /// `20130524T000000Z`
 [[nodiscard]] std::string aws_time(EventTime time);
 
+inline constexpr std::string_view aws_algorithm = "AWS4-HMAC-SHA256";
+/// `time` is a result of aws_time().
+[[nodiscard]] std::string aws_scope(std::string_view time, std::string_view region, std::string_view service);
+/// Signs the query, the body and all headers. In hexadecimal digits.
+[[nodiscard]] std::string aws_signature(const AwsRequest& request, const AwsCredentials& credentials,
+                                        std::string_view time, std::string_view region, std::string_view service);
+
 /// The value of the header `Authorization`. All headers of the request are signed, among which are `host` and `x-amz-date`.
 [[nodiscard]] std::string aws_authorization(const AwsRequest& request, const AwsCredentials& credentials, std::string_view region, std::string_view service);
 

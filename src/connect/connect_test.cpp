@@ -35,8 +35,14 @@ TEST(Connectors, are_described_completely) {
 }
 
 TEST(Connectors, say_which_parameters_are_secret) {
-  // Their names sound secret, and they name a column, a shard or a stream.
-  const std::set<std::string_view> harmless = {"file.key", "database.key", "redis.key_prefix", "redis_stream.stream_key", "kinesis.partition_key", "kafka.key"};
+  // Their names sound secret, and they name a column, a shard, a stream or an endpoint.
+  const std::set<std::string_view> harmless = {"file.key",
+                                               "database.key",
+                                               "redis.key_prefix",
+                                               "redis_stream.stream_key",
+                                               "kinesis.partition_key",
+                                               "kafka.key",
+                                               "kafka.sasl_oauthbearer_token_endpoint_url"};
   // The address alone gives the right to write there.
   const std::set<std::string_view> others = {"slack.webhook_url"};
   const catalog::Catalog catalog = filled();

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "client/packed_members.h"
+#include "connect/kafka_sign_in.h"
 #include "connect/loaded_connector.h"
 #include "connect/loaded_lookup.h"
 #include "connect/loaded_sink.h"
@@ -40,7 +41,8 @@ Result<std::unique_ptr<catalog::Source>> open_kafka_source(const std::vector<cat
   std::vector<catalog::ConnectorSettings> chosen = subscriptions;
   chosen.front().type = "kafka, packed members";
   VARPULIS_CHECK(resolve_start_times(chosen));
-  return open_loaded_source(part, chosen, host);
+  VARPULIS_TRY(std::shared_ptr<TokenRefresher> tokens, take_kafka_sign_in(chosen, host.permissions));
+  return open_loaded_source(part, chosen, host, std::move(tokens));
 }
 
 std::uint64_t kafka_offset_after(const catalog::SourceMessage& message) {
@@ -58,14 +60,19 @@ constexpr catalog::SourceSupport sources = {
 };
 constexpr catalog::SinkSupport sinks = {
     .target = &target_of_loaded,
-    .open = [](const catalog::ConnectorSettings& settings, const catalog::SinkHost& host) {
+    .open = [](const catalog::ConnectorSettings& settings,
+               const catalog::SinkHost& host) -> Result<std::unique_ptr<catalog::Sink>> {
       // The part has a sink for each way, since only transactions keep numbers.
       catalog::ConnectorSettings chosen = settings;
       if (is_exactly_once(settings)) chosen.type = "kafka, exactly once";
-      return open_loaded_sink(part, chosen, host);
+      VARPULIS_TRY(std::shared_ptr<TokenRefresher> tokens, take_kafka_sign_in({&chosen, 1}, host.permissions));
+      return open_loaded_sink(part, chosen, host, nullptr, std::move(tokens));
     },
     .batch_bytes = 64U << 10U,
-    .delivery = [](const catalog::ConnectorSettings& settings) { return is_exactly_once(settings) ? catalog::Delivery::can_go_back : catalog::Delivery::confirmed; },
+    .delivery =
+        [](const catalog::ConnectorSettings& settings) {
+          return is_exactly_once(settings) ? catalog::Delivery::can_go_back : catalog::Delivery::confirmed;
+        },
     .check = [](const catalog::ConnectorSettings& settings) -> Result<void> {
       VARPULIS_CHECK(row_writer(settings));
       return {};
@@ -117,10 +124,26 @@ catalog::ConnectorDescriptor kafka_connector() {
                    "Security protocol: plaintext, ssl, sasl_plaintext or sasl_ssl. Default: "
                    "plaintext."),
            setting("sasl_mechanism", ParameterKind::text,
-                   "SASL mechanism: PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512. Default: PLAIN if a "
-                   "user name is set."),
+                   "SASL mechanism: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER or AWS_MSK_IAM. Default: PLAIN "
+                   "if a user name is set."),
            setting("username", ParameterKind::text, "User name."),
            secret("password", "Password."),
+           setting("sasl_oauthbearer_token_endpoint_url", ParameterKind::text,
+                   "For OAUTHBEARER: URL of the token endpoint."),
+           setting("sasl_oauthbearer_client_id", ParameterKind::text, "OAuth client ID."),
+           secret("sasl_oauthbearer_client_secret", "OAuth client secret."),
+           setting("sasl_oauthbearer_scope", ParameterKind::text, "OAuth scopes to request, separated by spaces."),
+           setting("sasl_oauthbearer_extensions", ParameterKind::text,
+                   "SASL extensions for the broker, as comma-separated `name=value` pairs."),
+           setting("sasl_oauthbearer_method", ParameterKind::text,
+                   "oidc, as in settings for librdkafka. Not needed for client credentials."),
+           names_file(setting("sasl_oauthbearer_ca_file", ParameterKind::text,
+                              "File of CA certificates for the token endpoint. Default: the system trust store.")),
+           setting("region", ParameterKind::text,
+                   "For AWS_MSK_IAM: AWS region. Default: that in the broker names, or AWS_REGION."),
+           secret("access_key", "AWS access key. Default: AWS_ACCESS_KEY_ID."),
+           secret("secret_key", "AWS secret key. Default: AWS_SECRET_ACCESS_KEY."),
+           secret("session_token", "Session token for temporary AWS credentials. Default: AWS_SESSION_TOKEN."),
            names_file(setting("ca_file", ParameterKind::text,
                               "File of trusted CA certificates. Default: the system trust store.")),
            names_file(setting("certificate_file", ParameterKind::text, "Client certificate file for mutual TLS.")),
@@ -129,11 +152,12 @@ catalog::ConnectorDescriptor kafka_connector() {
                    "Any other librdkafka option, with `_` instead of `.`: `fetch_min_bytes: 1000`.")},
       // `*` stands for options of the library, which the plugin rejects if egress is restricted.
       .plain_texts = {"group_id", "partitioned_by", "auto_offset_reset", "key", "compression_type", "transactional_id",
-                      "security_protocol", "sasl_mechanism", "*"},
+                      "security_protocol", "sasl_mechanism", "sasl_oauthbearer_client_id",
+                      "sasl_oauthbearer_client_secret", "sasl_oauthbearer_scope", "sasl_oauthbearer_extensions",
+                      "sasl_oauthbearer_method", "region", "access_key", "secret_key", "session_token", "*"},
       .summary = "Kafka topics: events as JSON records.",
       .example = "connector Log = kafka(brokers: [\"a:9092\", \"b:9092\"], topic: \"readings\")",
-      .test = [](const catalog::ConnectorSettings& settings,
-                 catalog::ConnectorUse /*use*/) { return reach_by_part(part, without_schema_parameters(settings)); },
+      .test = &reach_kafka,
   };
   return with_schema_formats<sources, sinks>(std::move(descriptor));
 }

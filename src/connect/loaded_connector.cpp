@@ -17,7 +17,7 @@ Result<const varpulis_connector*> load_connector(std::string_view part, std::str
             loaded.error().message(),
             "put this release's plugin next to the executable or in ../lib/varpulis, and install its client library"));
   void* const entry = *loaded;
-  const varpulis_connector* const connector = reinterpret_cast<decltype(&varpulis_connector_3)>(entry)(part_text(type));
+  const varpulis_connector* const connector = reinterpret_cast<decltype(&varpulis_connector_4)>(entry)(part_text(type));
   if (connector == nullptr)
     return Error(ErrorCode::unsupported,
                  fmt::format("plugin varpulis_{}.so belongs to another release and has no "
@@ -28,7 +28,8 @@ Result<const varpulis_connector*> load_connector(std::string_view part, std::str
 }
 
 PartSettings::PartSettings(const std::vector<catalog::ConnectorSettings>& settings, std::string identity,
-                           const catalog::PermissionsPtr& permissions, std::uint64_t generation)
+                           const catalog::PermissionsPtr& permissions, std::uint64_t generation,
+                           const varpulis_tokens* tokens)
     : connector_(settings.front().connector),
       identity_(std::move(identity)),
       egress_(permissions == nullptr ? nullptr : egress_of_parts(permissions->egress)) {
@@ -44,12 +45,14 @@ PartSettings::PartSettings(const std::vector<catalog::ConnectorSettings>& settin
   host_ = {.connector = part_text(connector_),
            .identity = part_text(identity_),
            .egress = egress_.get(),
-           .generation = generation};
+           .generation = generation,
+           .tokens = tokens};
 }
 
-Result<std::string> reach_by_part(std::string_view part, const catalog::ConnectorSettings& settings) {
+Result<std::string> reach_by_part(std::string_view part, const catalog::ConnectorSettings& settings,
+                                  const varpulis_tokens* tokens) {
   VARPULIS_TRY(const varpulis_connector* const connector, load_connector(part, settings.type));
-  const PartSettings given({settings}, {}, nullptr);
+  const PartSettings given({settings}, {}, nullptr, 0, tokens);
   std::string text;
   if (connector->reach(given.all().data(), &given.host(), &take_into, &text) == varpulis_fine) return text;
   return Error(ErrorCode::unavailable, text);

@@ -17,7 +17,8 @@ namespace varpulis::connect {
 class PartSettings {
  public:
   PartSettings(const std::vector<catalog::ConnectorSettings>& settings, std::string identity,
-               const catalog::PermissionsPtr& permissions, std::uint64_t generation = 0);
+               const catalog::PermissionsPtr& permissions, std::uint64_t generation = 0,
+               const varpulis_tokens* tokens = nullptr);
   PartSettings(const PartSettings&) = delete;
   PartSettings& operator=(const PartSettings&) = delete;
 
@@ -39,6 +40,7 @@ class PartSettings {
 inline void take_into(void* to, const char* data, std::size_t size) { static_cast<std::string*>(to)->assign(data, size); }
 
 /// As catalog::ConnectorDescriptor::test, through the part.
-[[nodiscard]] Result<std::string> reach_by_part(std::string_view part, const catalog::ConnectorSettings& settings);
+[[nodiscard]] Result<std::string> reach_by_part(std::string_view part, const catalog::ConnectorSettings& settings,
+                                                const varpulis_tokens* tokens = nullptr);
 
 }  // namespace varpulis::connect

@@ -14,6 +14,7 @@
 #include "connect/network.h"
 #include "connect/record_queue.h"
 #include "connect/row_format.h"
+#include "connect/token_refresher.h"
 #include "data/duration_text.h"
 #include "data/fingerprint.h"
 #include "data/text.h"
@@ -38,9 +39,12 @@ std::string random_run() {
 class LoadedSink final : public catalog::Sink {
  public:
   LoadedSink(const varpulis_sink_client& client, const catalog::ConnectorSettings& settings,
-             const catalog::SinkHost& host, std::unique_ptr<codec::OutputWriter> writer)
+             const catalog::SinkHost& host, std::unique_ptr<codec::OutputWriter> writer,
+             std::shared_ptr<TokenRefresher> tokens)
       : client_(client),
-        settings_({settings}, host.identity, host.permissions, host.generation),
+        tokens_(std::move(tokens)),
+        settings_({settings}, host.identity, host.permissions, host.generation,
+                  tokens_ == nullptr ? nullptr : tokens_->table()),
         tell_(host.tell),
         connector_(settings.connector),
         host_confirms_(host.confirms_refusals),
@@ -81,6 +85,9 @@ class LoadedSink final : public catalog::Sink {
     const std::vector<std::string> notes = std::exchange(notes_, {});
     lock.unlock();
     if (tell_) std::ranges::for_each(notes, tell_);
+    if (tell_ && tokens_ != nullptr) {
+      for (const std::string& note : tokens_->take_notes()) tell_(fmt::format("{}: {}", connector_, note));
+    }
     return done;
   }
   [[nodiscard]] bool delivers_later() const override { return true; }
@@ -289,6 +296,7 @@ class LoadedSink final : public catalog::Sink {
   }
 
   const varpulis_sink_client& client_;
+  const std::shared_ptr<TokenRefresher> tokens_;  // may be null
   const PartSettings settings_;
   const std::function<void(std::string_view)> tell_;
   const std::string connector_;
@@ -333,22 +341,26 @@ Result<std::unique_ptr<catalog::Sink>> make_loaded_sink(const varpulis_sink_clie
                                                         const catalog::ConnectorSettings& settings,
                                                         const catalog::SinkHost& host,
                                                         std::unique_ptr<codec::OutputWriter> writer,
-                                                        const ConfigureSink& configure) {
+                                                        const ConfigureSink& configure,
+                                                        std::shared_ptr<TokenRefresher> tokens) {
   if (writer == nullptr) { VARPULIS_TRY(writer, row_writer(settings)); }
-  auto sink = std::make_unique<LoadedSink>(client, settings, host, std::move(writer));
+  auto sink = std::make_unique<LoadedSink>(client, settings, host, std::move(writer), std::move(tokens));
   VARPULIS_CHECK(sink->open(configure));
   return std::unique_ptr<catalog::Sink>(std::move(sink));
 }
 
-Result<std::unique_ptr<catalog::Sink>> open_loaded_sink(std::string_view part, const catalog::ConnectorSettings& settings, const catalog::SinkHost& host,
-                                                        std::unique_ptr<codec::OutputWriter> writer) {
+Result<std::unique_ptr<catalog::Sink>> open_loaded_sink(std::string_view part,
+                                                        const catalog::ConnectorSettings& settings,
+                                                        const catalog::SinkHost& host,
+                                                        std::unique_ptr<codec::OutputWriter> writer,
+                                                        std::shared_ptr<TokenRefresher> tokens) {
   VARPULIS_TRY(const varpulis_connector* const connector, load_connector(part, settings.type));
   if (connector->sink == nullptr)
     return Error(ErrorCode::unsupported,
                  fmt::format("connector {}: this connector type (plugin varpulis_{}.so) cannot be used with `.to`. "
                              "Hint: `varpulis connector list` shows which types can write",
                              settings.connector, part));
-  return make_loaded_sink(*connector->sink, settings, host, std::move(writer));
+  return make_loaded_sink(*connector->sink, settings, host, std::move(writer), nullptr, std::move(tokens));
 }
 
 std::string target_of_loaded(const catalog::ConnectorSettings& settings) {

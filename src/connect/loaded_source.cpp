@@ -11,6 +11,7 @@
 #include "connect/loaded_connector.h"
 #include "connect/network.h"
 #include "connect/retry_notice.h"
+#include "connect/token_refresher.h"
 #include "net/backoff.h"
 
 namespace varpulis::connect {
@@ -24,8 +25,12 @@ constexpr std::chrono::seconds look_interval(1);  // while there is no room
 class LoadedSource final : public catalog::Source {
  public:
   LoadedSource(const varpulis_source_client& client, const std::vector<catalog::ConnectorSettings>& subscriptions,
-               const catalog::SourceHost& host, std::function<void(void*)> on_open)
-      : client_(client), on_open_(std::move(on_open)), settings_(subscriptions, host.identity, host.permissions) {}
+               const catalog::SourceHost& host, std::function<void(void*)> on_open,
+               std::shared_ptr<TokenRefresher> tokens)
+      : client_(client),
+        on_open_(std::move(on_open)),
+        tokens_(std::move(tokens)),
+        settings_(subscriptions, host.identity, host.permissions, 0, tokens_ == nullptr ? nullptr : tokens_->table()) {}
   ~LoadedSource() override {
     {
       const MutexLock lock(mutex_);
@@ -88,6 +93,7 @@ class LoadedSource final : public catalog::Source {
     HttpExchange::observe_this_thread(&extend_liveness);
     while (wait_for_room(taker)) {
       confirm_to_part();
+      tell_token_notes();
       std::string cause;
       const varpulis_result result = poll(taker, cause);
       if (result == varpulis_never) return port_->end(Error(ErrorCode::unavailable, cause));
@@ -157,11 +163,17 @@ class LoadedSource final : public catalog::Source {
       if (has_room_ || is_stopped_) break;
       lock.unlock();
       liveness_.extend();  // backpressure is not the server's fault
+      tell_token_notes();
       if (is_news) confirm_to_part();
       else if (client_.look != nullptr) client_.look(source_, &taker);
       lock.lock();
     }
     return !is_stopped_;
+  }
+
+  void tell_token_notes() {
+    if (tokens_ == nullptr) return;
+    for (const std::string& note : tokens_->take_notes()) port_->tell(note);
   }
 
   void confirm_to_part() {
@@ -175,6 +187,7 @@ class LoadedSource final : public catalog::Source {
 
   const varpulis_source_client& client_;
   const std::function<void(void*)> on_open_;
+  const std::shared_ptr<TokenRefresher> tokens_;  // may be null
   const PartSettings settings_;
   void* source_ = nullptr;
   catalog::SourcePort* port_ = nullptr;
@@ -201,19 +214,21 @@ class LoadedSource final : public catalog::Source {
 
 std::unique_ptr<catalog::Source> make_loaded_source(const varpulis_source_client& client,
                                                     const std::vector<catalog::ConnectorSettings>& subscriptions,
-                                                    const catalog::SourceHost& host,
-                                                    std::function<void(void*)> on_open) {
-  return std::make_unique<LoadedSource>(client, subscriptions, host, std::move(on_open));
+                                                    const catalog::SourceHost& host, std::function<void(void*)> on_open,
+                                                    std::shared_ptr<TokenRefresher> tokens) {
+  return std::make_unique<LoadedSource>(client, subscriptions, host, std::move(on_open), std::move(tokens));
 }
 
-Result<std::unique_ptr<catalog::Source>> open_loaded_source(std::string_view part, const std::vector<catalog::ConnectorSettings>& subscriptions, const catalog::SourceHost& host) {
+Result<std::unique_ptr<catalog::Source>> open_loaded_source(
+    std::string_view part, const std::vector<catalog::ConnectorSettings>& subscriptions,
+    const catalog::SourceHost& host, std::shared_ptr<TokenRefresher> tokens) {
   VARPULIS_TRY(const varpulis_connector* const connector, load_connector(part, subscriptions.front().type));
   if (connector->source == nullptr)
     return Error(ErrorCode::unsupported,
                  fmt::format("connector {}: this connector type (plugin varpulis_{}.so) cannot be used with `.from`. "
                              "Hint: `varpulis connector list` shows which types can read",
                              subscriptions.front().connector, part));
-  return make_loaded_source(*connector->source, subscriptions, host);
+  return make_loaded_source(*connector->source, subscriptions, host, {}, std::move(tokens));
 }
 
 }  // namespace varpulis::connect

@@ -3,6 +3,7 @@
 #include "connect/email_sink.h"
 #include "connect/http_sink.h"
 #include "connect/http_source.h"
+#include "connect/kafka_sign_in.h"
 #include "connect/kinesis_sink.h"
 #include "connect/kinesis_source.h"
 #include "connect/loaded_connector.h"
@@ -42,7 +43,12 @@ OpenedSource open_http_source(const Subscriptions& subscriptions, const SourceHo
 OpenedSource open_kinesis_source(const Subscriptions& subscriptions, const SourceHost& /*host*/) { return no_network(subscriptions.front().connector); }
 OpenedSource open_s3_source(const Subscriptions& subscriptions, const SourceHost& /*host*/) { return no_network(subscriptions.front().connector); }
 OpenedSource open_syslog_source(const Subscriptions& subscriptions, const SourceHost& /*host*/) { return no_network(subscriptions.front().connector); }
-OpenedSource open_loaded_source(std::string_view /*part*/, const Subscriptions& subscriptions, const SourceHost& /*host*/) { return no_network(subscriptions.front().connector); }
+// NOLINTBEGIN(performance-unnecessary-value-param): the real definition moves it
+OpenedSource open_loaded_source(std::string_view /*part*/, const Subscriptions& subscriptions,
+                                const SourceHost& /*host*/, std::shared_ptr<TokenRefresher> /*tokens*/) {
+  return no_network(subscriptions.front().connector);
+}
+// NOLINTEND(performance-unnecessary-value-param)
 OpenedSource open_mqtt_source(const Subscriptions& subscriptions, const SourceHost& /*host*/) { return no_network(subscriptions.front().connector); }
 OpenedSource open_websocket_source(const Subscriptions& subscriptions, const SourceHost& /*host*/) { return no_network(subscriptions.front().connector); }
 OpenedSource open_schema_source(const catalog::SourceSupport& /*inner*/, const Subscriptions& subscriptions,
@@ -69,7 +75,13 @@ OpenedSink open_http_array_sink(const ConnectorSettings& settings, const SinkHos
                                 std::size_t /*rows_max*/) {
   return no_network(settings.connector);
 }
-OpenedSink open_loaded_sink(std::string_view /*part*/, const ConnectorSettings& settings, const SinkHost& /*host*/, std::unique_ptr<codec::OutputWriter> /*writer*/) { return no_network(settings.connector); }
+// NOLINTBEGIN(performance-unnecessary-value-param): the real definition moves it
+OpenedSink open_loaded_sink(std::string_view /*part*/, const ConnectorSettings& settings, const SinkHost& /*host*/,
+                            std::unique_ptr<codec::OutputWriter> /*writer*/,
+                            std::shared_ptr<TokenRefresher> /*tokens*/) {
+  return no_network(settings.connector);
+}
+// NOLINTEND(performance-unnecessary-value-param)
 OpenedSink open_mqtt_sink(const ConnectorSettings& settings, const SinkHost& /*host*/) { return no_network(settings.connector); }
 OpenedSink open_syslog_sink(const ConnectorSettings& settings, const SinkHost& /*host*/) { return no_network(settings.connector); }
 OpenedSink open_websocket_sink(const ConnectorSettings& settings, const SinkHost& /*host*/) { return no_network(settings.connector); }
@@ -88,6 +100,13 @@ Result<void> check_http_sink(const ConnectorSettings& /*settings*/) { return {};
 Result<void> check_mqtt_sink(const ConnectorSettings& /*settings*/) { return {}; }
 Result<void> check_syslog(const ConnectorSettings& /*settings*/) { return {}; }
 
+Result<std::shared_ptr<TokenRefresher>> take_kafka_sign_in(std::span<ConnectorSettings> settings,
+                                                           const catalog::PermissionsPtr& /*permissions*/) {
+  return no_network(settings.front().connector);
+}
+Result<std::string> reach_kafka(const ConnectorSettings& settings, ConnectorUse /*use*/) {
+  return no_network(settings.connector);
+}
 Result<std::string> reach_kinesis(const ConnectorSettings& settings, ConnectorUse /*use*/) { return no_network(settings.connector); }
 Result<std::string> reach_s3(const ConnectorSettings& settings, ConnectorUse /*use*/) { return no_network(settings.connector); }
 Result<std::string> reach_email(const ConnectorSettings& settings, ConnectorUse /*use*/) { return no_network(settings.connector); }

@@ -44,8 +44,15 @@ constexpr std::pair<std::string_view, std::string_view> addresses[] = {{"elastic
                                                                        {"syslog.host", "127.0.0.1"},
                                                                        {"websocket.url", "ws://127.0.0.1:{}/"}};
 /// The names of parameters with an address. tests/integration/connectors/unopened_connectors_test.py tries those of every type.
-constexpr std::array<std::string_view, 8> address_names = {"base_url", "bind", "brokers",     "host",
-                                                           "servers",  "url",  "webhook_url", "schema_registry"};
+constexpr std::array<std::string_view, 9> address_names = {"base_url",
+                                                           "bind",
+                                                           "brokers",
+                                                           "host",
+                                                           "servers",
+                                                           "url",
+                                                           "webhook_url",
+                                                           "schema_registry",
+                                                           "sasl_oauthbearer_token_endpoint_url"};
 /// Texts that many types share, and that name neither a file nor an address.
 constexpr std::string_view common_texts[] = {"columns", "decimal",    "encoding",   "format",      "password",
                                              "profile", "records",    "time_field", "time_format", "time_zone",
