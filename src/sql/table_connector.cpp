@@ -82,15 +82,52 @@ class ConnectorMapping {
     std::string protocol(take("properties.security.protocol"));
     for (char& c : protocol) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
     if (!protocol.empty()) set("security_protocol", protocol);
-    copy("properties.sasl.mechanism", "sasl_mechanism");
-    const std::string_view login = take("properties.sasl.jaas.config");
-    for (const NamedValue& each : login_values(login)) {
-      if (is_among(each.name, {"username", "password"}))
-        set(each.name, login.substr(each.begin, each.end - each.begin));
-    }
+    map_sign_in();
     if (option_of(table_, "properties.ssl.truststore.type") != "PEM") return;
     take("properties.ssl.truststore.type");
     copy("properties.ssl.truststore.location", "ca_file");
+  }
+
+  void map_sign_in() {
+    const std::string_view login = take("properties.sasl.jaas.config");
+    std::string_view handler = take("properties.sasl.login.callback.handler.class");
+    if (const std::string_view other = take("properties.sasl.client.callback.handler.class"); handler.empty())
+      handler = other;
+    std::string_view mechanism = take("properties.sasl.mechanism");
+    if (handler.ends_with("IAMOAuthBearerLoginCallbackHandler")) mechanism = "AWS_MSK_IAM";
+    if (!mechanism.empty()) set("sasl_mechanism", mechanism);
+    if (mechanism == "OAUTHBEARER") return map_oauth(login);
+    for (const NamedValue& each : login_values(login)) {
+      const std::string_view value = login.substr(each.begin, each.end - each.begin);
+      if (is_among(each.name, {"username", "password"})) set(each.name, value);
+      // Ignoring them would sign in with another identity.
+      if (is_among(each.name, {"awsRoleArn", "awsProfileName"}))
+        prevent(fmt::format("`{}` in 'properties.sasl.jaas.config' is not supported", each.name));
+    }
+  }
+
+  /// As in Kafka's Java client, a property overrides the JAAS option.
+  void map_oauth(std::string_view login) {
+    const std::vector<NamedValue> values = login_values(login);
+    const auto value_of = [login](const NamedValue& each) { return login.substr(each.begin, each.end - each.begin); };
+    const auto map = [&](std::string_view property, std::string_view option, std::string_view parameter) {
+      std::string_view value = take(fmt::format("properties.sasl.oauthbearer.{}", property));
+      const auto found = std::ranges::find(values, option, &NamedValue::name);
+      if (value.empty() && found != values.end()) value = value_of(*found);
+      if (!value.empty()) set(parameter, value);
+    };
+    copy("properties.sasl.oauthbearer.token.endpoint.url", "sasl_oauthbearer_token_endpoint_url");
+    map("client.credentials.client.id", "clientId", "sasl_oauthbearer_client_id");
+    map("client.credentials.client.secret", "clientSecret", "sasl_oauthbearer_client_secret");
+    map("scope", "scope", "sasl_oauthbearer_scope");
+    constexpr std::string_view prefix = "extension_";
+    std::string extensions;
+    for (const NamedValue& each : values) {
+      if (!each.name.starts_with(prefix)) continue;
+      extensions += fmt::format("{}{}=", extensions.empty() ? "" : ",", each.name.substr(prefix.size()));
+      for (const char c : value_of(each)) extensions += c == ',' ? std::string("\\,") : std::string(1, c);
+    }
+    if (!extensions.empty()) set("sasl_oauthbearer_extensions", extensions);
   }
 
   void map_consumer(bool is_upsert) {
