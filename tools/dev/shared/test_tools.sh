@@ -71,6 +71,7 @@ from_maven() {
 kafka_server() {
   from_maven build/kafka/server tests/integration/kafka/pom.xml
   from_pypi build/kafka/python confluent-kafka==2.16.2
+  from_pypi build/kafka/signer aws-msk-iam-sasl-signer-python==1.0.2
 }
 
 # Apicurio Registry, and Confluent's serializers.
