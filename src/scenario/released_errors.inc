@@ -343,6 +343,8 @@
 {"Resume with the remaining messages if the broker has deleted unread ones. Default: the pipeline stops with an error.",
  "Go on with what is left where the broker has deleted what comes next; without it the program ends and says so."},
 {"SASL mechanism: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER or AWS_MSK_IAM. Default: PLAIN if a user name is set.",
+ "SASL mechanism: PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512. Default: PLAIN if a user name is set."},
+{"SASL mechanism: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER or AWS_MSK_IAM. Default: PLAIN if a user name is set.",
  "PLAIN (without it, where there is a user name), SCRAM-SHA-256 or SCRAM-SHA-512."},
 {"SASL mechanism: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER or AWS_MSK_IAM. Default: PLAIN if a user name is set.",
  "PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512."},
