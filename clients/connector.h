@@ -31,6 +31,7 @@ struct Host {
         identity(view(host.identity)),
         egress(host.egress),
         generation(host.generation),
+        tokens(host.tokens),
         matches_(host.matches) {}
   /// Whether the regular expression matches in the name.
   [[nodiscard]] bool matches(std::string_view pattern, std::string_view name) const {
@@ -40,6 +41,7 @@ struct Host {
   std::string connector, identity;
   Egress egress;
   std::uint64_t generation;
+  const varpulis_tokens* tokens;
 
  private:
   bool (*matches_)(varpulis_text pattern, varpulis_text text);

@@ -4,6 +4,7 @@
 #include "client/packed_members.h"
 #include "client/topic_pattern.h"
 #include "connect/header_fields.h"
+#include "connect/kafka_sign_in.h"
 #include "connect/loaded_connector.h"
 #include "connect/loaded_lookup.h"
 #include "connect/loaded_sink.h"
@@ -71,7 +72,8 @@ Result<std::unique_ptr<catalog::Source>> open_kafka_source(const std::vector<cat
   std::vector<catalog::ConnectorSettings> chosen = subscriptions;
   chosen.front().type = "kafka, packed members";
   VARPULIS_CHECK(resolve_start_times(chosen));
-  return open_loaded_source(part, chosen, host);
+  VARPULIS_TRY(std::shared_ptr<TokenRefresher> tokens, take_kafka_sign_in(chosen, host.permissions));
+  return open_loaded_source(part, chosen, host, std::move(tokens));
 }
 
 std::uint64_t kafka_offset_after(const catalog::SourceMessage& message) {
@@ -94,7 +96,8 @@ constexpr catalog::SinkSupport sinks = {
       // The part has a sink for each way, since only transactions keep numbers.
       catalog::ConnectorSettings chosen = settings;
       if (is_exactly_once(settings)) chosen.type = "kafka, exactly once";
-      return open_loaded_sink(part, chosen, host);
+      VARPULIS_TRY(std::shared_ptr<TokenRefresher> tokens, take_kafka_sign_in({&chosen, 1}, host.permissions));
+      return open_loaded_sink(part, chosen, host, nullptr, std::move(tokens));
     },
     .batch_bytes = 64U << 10U,
     .delivery =
@@ -153,10 +156,26 @@ catalog::ConnectorDescriptor kafka_connector() {
                    "Security protocol: plaintext, ssl, sasl_plaintext or sasl_ssl. Default: "
                    "plaintext."),
            setting("sasl_mechanism", ParameterKind::text,
-                   "SASL mechanism: PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512. Default: PLAIN if a "
-                   "user name is set."),
+                   "SASL mechanism: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER or AWS_MSK_IAM. Default: PLAIN "
+                   "if a user name is set."),
            setting("username", ParameterKind::text, "User name."),
            secret("password", "Password."),
+           setting("sasl_oauthbearer_token_endpoint_url", ParameterKind::text,
+                   "For OAUTHBEARER: URL of the token endpoint."),
+           setting("sasl_oauthbearer_client_id", ParameterKind::text, "OAuth client ID."),
+           secret("sasl_oauthbearer_client_secret", "OAuth client secret."),
+           setting("sasl_oauthbearer_scope", ParameterKind::text, "OAuth scopes to request, separated by spaces."),
+           setting("sasl_oauthbearer_extensions", ParameterKind::text,
+                   "SASL extensions for the broker, as comma-separated `name=value` pairs."),
+           setting("sasl_oauthbearer_method", ParameterKind::text,
+                   "oidc, as in settings for librdkafka. Not needed for client credentials."),
+           names_file(setting("sasl_oauthbearer_ca_file", ParameterKind::text,
+                              "File of CA certificates for the token endpoint. Default: the system trust store.")),
+           setting("region", ParameterKind::text,
+                   "For AWS_MSK_IAM: AWS region. Default: that in the broker names, or AWS_REGION."),
+           secret("access_key", "AWS access key. Default: AWS_ACCESS_KEY_ID."),
+           secret("secret_key", "AWS secret key. Default: AWS_SECRET_ACCESS_KEY."),
+           secret("session_token", "Session token for temporary AWS credentials. Default: AWS_SESSION_TOKEN."),
            names_file(setting("ca_file", ParameterKind::text,
                               "File of trusted CA certificates. Default: the system trust store.")),
            names_file(setting("certificate_file", ParameterKind::text, "Client certificate file for mutual TLS.")),
@@ -164,13 +183,15 @@ catalog::ConnectorDescriptor kafka_connector() {
            setting("*", ParameterKind::text,
                    "Any other librdkafka option, with `_` instead of `.`: `fetch_min_bytes: 1000`.")},
       // `*` stands for options of the library, which the plugin rejects if egress is restricted.
-      .plain_texts = {"group_id", "partitioned_by", "auto_offset_reset", "key", "headers", "compression_type",
-                      "transactional_id", "security_protocol", "sasl_mechanism", "*"},
+      .plain_texts = {"group_id", "partitioned_by", "auto_offset_reset", "key", "headers", "compression_type", "transactional_id",
+                      "security_protocol", "sasl_mechanism", "sasl_oauthbearer_client_id",
+                      "sasl_oauthbearer_client_secret", "sasl_oauthbearer_scope", "sasl_oauthbearer_extensions",
+                      "sasl_oauthbearer_method", "region", "access_key", "secret_key", "session_token", "*"},
       .summary = "Kafka topics: events as JSON records.",
       .example = "connector Log = kafka(brokers: [\"a:9092\", \"b:9092\"], topic: \"readings\")",
       .test = [](const catalog::ConnectorSettings& settings, catalog::ConnectorUse use) -> Result<std::string> {
-        VARPULIS_CHECK(use == catalog::ConnectorUse::sink ? Result<void>() : check_source_topic(settings));
-        return reach_by_part(part, without_schema_parameters(settings));
+        if (use != catalog::ConnectorUse::sink) VARPULIS_CHECK(check_source_topic(settings));
+        return reach_kafka(settings);
       },
   };
   return with_schema_formats<sources, sinks>(std::move(descriptor));

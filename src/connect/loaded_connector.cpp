@@ -29,7 +29,8 @@ Result<const varpulis_connector*> load_connector(std::string_view part, std::str
 }
 
 PartSettings::PartSettings(const std::vector<catalog::ConnectorSettings>& settings, std::string identity,
-                           const catalog::PermissionsPtr& permissions, std::uint64_t generation)
+                           const catalog::PermissionsPtr& permissions, std::uint64_t generation,
+                           const varpulis_tokens* tokens)
     : connector_(settings.front().connector),
       identity_(std::move(identity)),
       egress_(permissions == nullptr ? nullptr : egress_of_parts(permissions->egress)) {
@@ -46,14 +47,16 @@ PartSettings::PartSettings(const std::vector<catalog::ConnectorSettings>& settin
            .identity = part_text(identity_),
            .egress = egress_.get(),
            .generation = generation,
+           .tokens = tokens,
            .matches = [](varpulis_text pattern, varpulis_text text) {
              return regex::search(text_of(pattern), text_of(text));
            }};
 }
 
-Result<std::string> reach_by_part(std::string_view part, const catalog::ConnectorSettings& settings) {
+Result<std::string> reach_by_part(std::string_view part, const catalog::ConnectorSettings& settings,
+                                  const varpulis_tokens* tokens) {
   VARPULIS_TRY(const varpulis_connector* const connector, load_connector(part, settings.type));
-  const PartSettings given({settings}, {}, nullptr);
+  const PartSettings given({settings}, {}, nullptr, 0, tokens);
   std::string text;
   if (connector->reach(given.all().data(), &given.host(), &take_into, &text) == varpulis_fine) return text;
   return Error(ErrorCode::unavailable, text);
