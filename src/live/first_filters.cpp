@@ -81,6 +81,9 @@ void add_observed_fields(const plan::Plan& plan, std::map<std::string, codec::Fi
     for (const plan::InputField& input : check.origins) add(input.type, input.field);
     for (const plan::InputField& input : check.other) add(input.type, input.field);
   }
+  for (const plan::KeyCheck& key : checks.keys) {
+    for (const plan::KeySource& source : key.sources) add(source.input.type, source.input.field);
+  }
   for (const plan::Component& component : plan.components) {
     for (const plan::ShardKey& key : component.division.keys) {
       for (const std::string& field : key.fields) add(key.type, field);

@@ -1,5 +1,6 @@
 // .distinct(), .distinct(e), .distinct(e, per: k): pass an event unless its key was seen before. At the memory budget or at
 // `max_keys`, the least recently seen key is evicted, which is counted and reported.
+#include "catalog/key_use.h"
 #include "ops/rows/budget_warning.h"
 #include "ops/rows/explicit_cap.h"
 #include "ops/rows/foreign_times.h"
@@ -173,7 +174,7 @@ class Distinct final : public RowTimeOperator {
   EventTime clock_ = EventTime::min();  // the latest timestamp of all rows so far
 };
 
-class DistinctSpec final : public OperatorSpec {
+class DistinctSpec final : public OperatorSpec, public catalog::UsesKeys {
  public:
   /// `within`: a constant duration.
   DistinctSpec(ExpressionPtr key, ExpressionPtr per, ExpressionPtr within, std::optional<std::uint64_t> keys_max,
@@ -214,6 +215,7 @@ class DistinctSpec final : public OperatorSpec {
                    : std::string("all keys, up to the memory budget");
   }
   [[nodiscard]] std::size_t budget_shares() const override { return within_ == nullptr ? 1 : 0; }
+  [[nodiscard]] catalog::KeyUse key_use() const override { return {.keys = {per_, key_}}; }
   [[nodiscard]] StateScope state_scope() const override {
     if (keys_max_) return {.hint = "remove `max_keys`, which limits all keys together"};
     if (!key_ && !per_) return {.hint = "name the key fields, or add `per:`"};

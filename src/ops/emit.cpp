@@ -5,6 +5,7 @@
 // (`timestamp`: as the event's time), because programs rely on it. Otherwise such fields are left out, and so are names that are sure to be fields:
 // those come in BoundArgument::names.
 #include "catalog/carried_key.h"
+#include "catalog/key_use.h"
 #include "catalog/missing_history.h"
 #include "ops/rows/derived_rows.h"
 #include "ops/rows/projection.h"
@@ -49,7 +50,7 @@ class Emit final : public Operator {
   ExpressionPtr key_;
 };
 
-class EmitSpec final : public OperatorSpec, public CarriesKey, public catalog::UsesHistory {
+class EmitSpec final : public OperatorSpec, public CarriesKey, public catalog::UsesHistory, public catalog::UsesKeys {
  public:
   EmitSpec(std::vector<OutputField> fields, const BoundCall& call)
       : as_type_(call.as_type), type_(std::make_shared<const std::string>(call.as_type.empty() ? call.stream : call.as_type)) {
@@ -80,6 +81,9 @@ class EmitSpec final : public OperatorSpec, public CarriesKey, public catalog::U
   [[nodiscard]] OperatorFlags flags() const override { return {.passes_event = projection_ == nullptr}; }
   [[nodiscard]] std::optional<EmittedEvents> emitted() const override {
     return projection_ && !key_ ? projection_->emitted(*type_) : std::nullopt;
+  }
+  [[nodiscard]] catalog::KeyUse key_use() const override {
+    return {.fields = projection_ ? projection_->definitions() : catalog::KeyUse::Fields()};
   }
   [[nodiscard]] StateScope state_scope() const override { return StateScope::nothing(); }
   [[nodiscard]] std::optional<CarriedField> carried(std::string_view field) const override {

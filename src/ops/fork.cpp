@@ -2,6 +2,7 @@
 // current list; with .any(k), .all() or .first() directly after it only if enough branches gave something for that list.
 #include "catalog/budget_account.h"
 #include "catalog/carried_key.h"
+#include "catalog/deferred_arguments.h"
 #include "catalog/longest_wait.h"
 #include "catalog/missing_history.h"
 #include "catalog/rewrite.h"
@@ -9,6 +10,7 @@
 #include "data/text.h"
 #include "ops/rows/derived_rows.h"
 #include "ops/rows/nesting_operator.h"
+#include "ops/windows/aggregate_plan.h"
 #include "state/keyed_items.h"
 
 namespace varpulis::ops {
@@ -334,6 +336,14 @@ void add_waits(std::span<const BoundOperator> branch, OperatorFlags& fork) {
   fork.longest_wait = std::max(fork.longest_wait, wait);
 }
 
+bool has_reader_of_span(const HasBranches::Branches& branches) {
+  const auto reads_span = [](const BoundOperator& each) {
+    const auto* const fork = dynamic_cast<const HasBranches*>(each.spec.get());
+    return fork != nullptr ? has_reader_of_span(fork->branches()) : reads_window_span(each.spec->fields_read({}));
+  };
+  return std::ranges::any_of(branches, [&](const auto& branch) { return std::ranges::any_of(branch, reads_span); });
+}
+
 class ForkSpec final : public OperatorSpec, public HasBranches {
  public:
   explicit ForkSpec(ForkPlan plan) : plan_(std::make_shared<const ForkPlan>(std::move(plan))) {}
@@ -353,6 +363,19 @@ class ForkSpec final : public OperatorSpec, public HasBranches {
   }
   [[nodiscard]] OperatorSpecPtr partitioned(const PartitionKey& key) const override {
     return changed([&](std::vector<BoundOperator> operators) { return partition(std::move(operators), &key); });
+  }
+  /// Branches are not narrowed, but their windows have to pass on the bounds that are read.
+  [[nodiscard]] OperatorSpecPtr with_projection(const FieldUse& of_output) const override {
+    if (!reads_window_span(of_output) && !has_reader_of_span(branches())) return nullptr;
+    return changed([](std::vector<BoundOperator> operators) {
+      FieldUse all{.everything = true};
+      all.fields.insert(window_span_names.begin(), window_span_names.end());
+      for (BoundOperator& each : operators) {
+        if (each.name != "window" && each.name != "aggregate" && each.name != "fork") continue;
+        if (OperatorSpecPtr telling = each.spec->with_projection(all)) each.spec = std::move(telling);
+      }
+      return operators;
+    });
   }
   [[nodiscard]] OperatorSpecPtr in_event_time(const EventTimeSettings& settings) const override {
     return changed([&](std::vector<BoundOperator> operators) {
@@ -459,8 +482,13 @@ class ForkSpec final : public OperatorSpec, public HasBranches {
   [[nodiscard]] std::string state_key() const override {
     std::string keys;
     for (const ForkPlan::Branch& branch : plan_->branches) {
+      bool follows_window = false;
       for (const BoundOperator& each : fuse(partition(branch.operators, nullptr))) {
         if (each.spec->state_bound() != "none") keys += fmt::format("{}{}: {}", keys.empty() ? "" : ", ", branch.name, each.spec->state_key());
+        const auto* const aggregate = dynamic_cast<const AggregateSpec*>(each.spec.get());
+        if (follows_window && aggregate != nullptr && aggregate->plan()->arguments_read_span)
+          keys += deferred_arguments_mark;
+        follows_window = each.name == "window";
       }
     }
     return fmt::format("fork({})", keys);

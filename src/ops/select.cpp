@@ -1,5 +1,6 @@
 // .select(a: e, b): replaces every event by one with just these fields. Type, time and identity stay. Stateless.
 #include "catalog/carried_key.h"
+#include "catalog/key_use.h"
 #include "catalog/missing_history.h"
 #include "ops/rows/derived_rows.h"
 #include "ops/rows/original_events.h"
@@ -37,7 +38,11 @@ class Select final : public Operator {
   SelectPlan plan_;
 };
 
-class SelectSpec final : public OperatorSpec, public CarriesKey, public catalog::UsesHistory, public RowWise {
+class SelectSpec final : public OperatorSpec,
+                         public CarriesKey,
+                         public catalog::UsesHistory,
+                         public RowWise,
+                         public catalog::UsesKeys {
  public:
   explicit SelectSpec(SelectPlan plan) : plan_(std::move(plan)) {}
   [[nodiscard]] std::unique_ptr<Operator> make() const override { return std::make_unique<Select>(plan_); }
@@ -71,6 +76,7 @@ class SelectSpec final : public OperatorSpec, public CarriesKey, public catalog:
     return changed;
   }
   [[nodiscard]] OperatorFlags flags() const override { return {.passes_event = false}; }
+  [[nodiscard]] catalog::KeyUse key_use() const override { return {.fields = plan_.projection->definitions()}; }
   [[nodiscard]] StateScope state_scope() const override { return StateScope::nothing(); }
   [[nodiscard]] std::optional<CarriedField> carried(std::string_view field) const override {
     return is_of_hidden_key(field) ? carried_key(plan_.key, field) : plan_.projection->carried(field);

@@ -22,10 +22,19 @@ struct FieldCheck {
   std::vector<InputField> origins;
   KindSet constants = 0;
   std::vector<InputField> other = {};
+  std::string topic = {};  // that of the KeyCheck for the same values; empty: there is none
+};
+
+/// Input values that meet in one key. runtime/key_checker.h tests that they have one type.
+struct KeyCheck {
+  std::uint32_t stage = 0;
+  std::string topic = {};  // of its warning
+  std::vector<KeySource> sources = {};
 };
 
 struct FieldChecks {
   std::vector<FieldCheck> checks;
+  std::vector<KeyCheck> keys;
   /// By stage rank: fields whose type the stage tests, or that it compares with a string.
   std::set<std::pair<std::uint32_t, std::string>> may_be_text;
 };

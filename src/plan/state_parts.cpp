@@ -6,6 +6,7 @@
 
 #include "catalog/carried_key.h"
 #include "catalog/correlation.h"
+#include "catalog/deferred_arguments.h"
 #include "plan/earlier_state_keys.h"
 #include "plan/state_conversions.h"
 
@@ -34,6 +35,10 @@ bool is_always_empty(const BlobName& name) { return name.key.starts_with("window
 bool has_other_contents(const BlobName& stored, const BlobName& name) {
   return word_of(name.part) == "window" &&
          stored.version % catalog::pattern_key_state_version != name.version % catalog::pattern_key_state_version;
+}
+
+bool defers_arguments(const BlobName& name) {
+  return name.key.find(catalog::deferred_arguments_mark) != std::string::npos;
 }
 
 /// The stored parts of a stream.
@@ -85,6 +90,7 @@ class StreamMatch {
       const std::optional<std::string> earlier = undivided_window_key(name.key);
       const auto fits = [&](const BlobName* each) {
         if (taken.contains(each) || word_of(each->part) != word_of(name.part)) return false;
+        if (defers_arguments(*each) != defers_arguments(name)) return false;
         // The same program may have had other keys in the release that saved it.
         if (is_same && each->part != name.part) return false;
         if (is_same && !has_inherited_key(name.key)) return true;

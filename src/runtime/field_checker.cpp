@@ -52,8 +52,7 @@ std::string absent_field_warning(const plan::FieldCheck& check, const plan::Inpu
   const bool is_bound = input.field == "window_start" || input.field == "window_end";
   return fmt::format(
       "an aggregate reads `{}`, which is missing in the sampled events of `{}`. Hint: {}", input.field, input.type,
-      is_bound ? "the bounds of a window are known only outside the arguments of aggregates, as in `max(event_time()) "
-                 "- window_start`"
+      is_bound ? "the bounds of a window are known only after `.window`"
                : "check the field name; if the field is optional, give it a default with `coalesce(field, default)`");
 }
 
@@ -70,7 +69,7 @@ std::string unequal_kinds_hint(const plan::FieldCheck& check, const plan::InputF
 }  // namespace
 
 FieldChecker::FieldChecker(plan::FieldChecks checks, const RawTypes& types)
-    : checks_(std::move(checks)), open_(types.size()) {
+    : checks_(std::move(checks)), open_(types.size()), keys_(checks_.keys, types, samples_) {
   const auto add = [&](const plan::InputField& input) {
     const auto [entry, is_new] = samples_.try_emplace({input.type, input.field});
     if (is_new && types.find(input.type) != RawTypes::none) open_[types.find(input.type)].push_back(entry);
@@ -83,6 +82,7 @@ FieldChecker::FieldChecker(plan::FieldChecks checks, const RawTypes& types)
 
 void FieldChecker::look(const data::Epoch& epoch, const RawRows& raw, EffectBuffer& effects) {
   if (samples_.empty()) return;
+  keys_.look(epoch, raw, effects);
   // Decisions see exactly the events up to the one that completes a sample, wherever the epoch ends.
   std::map<std::uint32_t, std::pair<const data::Rows*, std::size_t>> completing;  // by position
   bool is_sampling = false;
@@ -163,7 +163,7 @@ void FieldChecker::decide(const plan::FieldCheck& check, const data::Rows& rows,
       other.example == nullptr
           ? std::string()
           : fmt::format("`{}` of `{}`, which is ", data::unmarked(other.example->field), other.example->type);
-  warn(fmt::format("notice text: {}{}", input.field, partner),
+  warn(check.topic.empty() ? fmt::format("notice text: {}{}", input.field, partner) : check.topic,
        fmt::format("`{}` of `{}` is {} in the sampled events, so it never equals {}{}. Hint: {}", input.field,
                    input.type, kind_set_text(kinds), partner, kind_set_text(wanted),
                    unequal_kinds_hint(check, input, kinds)));
@@ -195,6 +195,7 @@ Result<void> FieldChecker::load(state::SnapshotReader& from) {
       return Error(ErrorCode::invalid_data, "corrupt snapshot: unknown value type in the sample of a field");
     if (const auto found = samples_.find(key); found != samples_.end()) found->second = saved;
   }
+  keys_.note_load();
   return {};
 }
 

@@ -5,12 +5,14 @@
 
 #include "plan/field_checks.h"
 #include "runtime/effect_buffer.h"
+#include "runtime/key_checker.h"
 #include "runtime/raw_rows.h"
 
 namespace varpulis::runtime {
 
 /// Warns of conditions and aggregates that cannot work (plan/field_checks.h). It samples the first events of each type
-/// before they are filtered or sharded, and decides when a sample is complete or the input ends. Later events cost nothing.
+/// before they are filtered or sharded, and decides when a sample is complete or the input ends. Later events cost only
+/// what KeyChecker does.
 class FieldChecker {
  public:
   FieldChecker(plan::FieldChecks checks, const RawTypes& types);
@@ -24,12 +26,7 @@ class FieldChecker {
   [[nodiscard]] Result<void> load(state::SnapshotReader& from);
 
  private:
-  static constexpr std::uint64_t sampled_events_max = 10'000;
-
-  struct Sample {
-    std::uint64_t events = 0;
-    plan::KindSet kinds = 0;
-  };
+  using Sample = FieldSample;
   /// The samples of one side of a check.
   struct Evidence {
     plan::KindSet kinds = 0;
@@ -44,8 +41,9 @@ class FieldChecker {
   void decide(const plan::FieldCheck& check, const data::Rows& rows, std::size_t i, EffectBuffer& effects) const;
 
   plan::FieldChecks checks_;
-  std::map<std::pair<std::string, std::string>, Sample> samples_;  // by type and field
-  std::vector<std::vector<decltype(samples_)::iterator>> open_;    // incomplete samples, by number of the type
+  FieldSamples samples_;
+  std::vector<std::vector<FieldSamples::iterator>> open_;  // incomplete samples, by number of the type
+  KeyChecker keys_;
 };
 
 }  // namespace varpulis::runtime

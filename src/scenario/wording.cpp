@@ -66,7 +66,7 @@ std::string in_current_wording(std::string line) {
 bool is_newer_warning(std::string_view line) {
   const auto has = [line](std::string_view phrase) { return line.find(phrase) != std::string_view::npos; };
   return has(" in the sampled events") || has("aggregate skips the values of ") ||
-         has(" for some elements in a lambda");
+         has(" for some elements in a lambda") || has("are different keys even if");
 }
 
 std::string without_topic(std::string line) {

@@ -406,6 +406,7 @@ class ArgumentBinding {
     scope.aggregates = nullptr;
     scope.earlier_aliases = nullptr;
     for (std::size_t i = first; i < aggregates_.size(); ++i) result.aggregates.push_back(aggregates_[i]);
+    bind_window_bounds(analysis_, pipeline_, value.at, result);
     return true;
   }
 

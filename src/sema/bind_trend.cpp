@@ -288,6 +288,14 @@ class TrendBinding {
     return find_step(*step, argument.at, value);
   }
 
+  bool is_window_bound(const std::string& field) {
+    const auto declares = [&](const catalog::PatternStep& step) {
+      return analysis_.shape_of(step.type).find(field) != nullptr;
+    };
+    return (field == "window_start" || field == "window_end") && trends_->window &&
+           std::ranges::none_of(pattern_.steps, declares);
+  }
+
   bool bind_field(const vpl::Expression& argument, const Function& function, TrendValue& value) {
     if (const std::string* field = bare_name(argument)) {
       value.field = *field;
@@ -298,6 +306,14 @@ class TrendBinding {
       if (pipeline_.scope.aliases.contains(*field)) {
         analysis_.error(code::bare_alias, argument.at, fmt::format("`{}` is a step, not a field", *field)).help =
             fmt::format("write `{}({}.price)`", function.name, *field);
+        return false;
+      }
+      if (is_window_bound(*field)) {
+        analysis_
+            .error(code::operator_argument, argument.at,
+                   fmt::format("`{}` cannot aggregate `{}`, which is not a field of the events", function.name, *field))
+            .help =
+            "trends do not have the bounds of their window; for a field with this name, declare it or name its step";
         return false;
       }
       if (std::ranges::none_of(pattern_.steps, may_have)) {

@@ -279,7 +279,6 @@ class Lowering {
       const bool may_be_field = scope_.captures != nullptr && scope_.shape != nullptr && scope_.shape->may_have(text);
       if (alias != scope_.aliases.end() && alias->second.is_declared && scope_.is_pattern && !is_global && !may_be_field) return bare(text);
       if (!is_global && scope_.shape != nullptr && !scope_.shape->may_have(text)) absent_field(text);
-      if (!is_global) check_window_bound(text);
     }
     return {expr::field(text, variable), field != nullptr ? *field : variable ? global->second.type : StaticType{}};
   }
@@ -290,13 +289,6 @@ class Lowering {
         "reads `{0}`",
         written_name(text));
     return no_value();
-  }
-
-  void check_window_bound(const std::string& text) {
-    if (!scope_.inside_aggregate_call || !scope_.lacks_window_bounds) return;
-    if (text != "window_start" && text != "window_end") return;
-    never(fmt::format("`{}` has no value in the argument of an aggregate", text)).help =
-        "use it outside the aggregate, as in `max(event_time()) - window_start`";
   }
 
   /// A declared field comes before the top-level name. Told once for each name.

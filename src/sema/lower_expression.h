@@ -80,7 +80,6 @@ struct Scope {
   std::vector<catalog::BoundAggregate>* aggregates = nullptr;
   const catalog::FieldUse::Names* earlier_aliases = nullptr;
   bool inside_aggregate_call = false;
-  bool lacks_window_bounds = false;  // directly behind a window whose events are known to have no such fields
 };
 
 /// Whether the expression is what an `aggregate` item makes of all rows: outside the calls of aggregates in it.

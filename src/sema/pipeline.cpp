@@ -269,8 +269,6 @@ class PipelineBinding {
     } else if (spec != nullptr) {
       for (std::string& field : spec->fields_added()) pipeline_.shape.fields[std::move(field)] = {};
     }
-    pipeline_.scope.lacks_window_bounds = descriptor.name == "window" && !pipeline_.shape.may_have("window_start") &&
-                                          !pipeline_.shape.may_have("window_end");
     // What makes events of other lists than windows, or gives out fields, does not know the window any more.
     if (descriptor.name == "window") in_window_ = spec != nullptr;
     else if (descriptor.name != "aggregate" && descriptor.name != "collect") in_window_ = in_window_ && spec != nullptr && spec->passes_event();

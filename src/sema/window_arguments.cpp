@@ -69,7 +69,56 @@ class WindowSurroundings {
   std::vector<const vpl::Call*> before_;
 };
 
+/// The names that mean a bound in the argument, because no known field or top-level variable has them.
+std::vector<std::string> bounds_read_by(const Analysis& analysis, const Shape& shape,
+                                        const catalog::BoundExpression& argument) {
+  catalog::FieldUse use;
+  argument.collect_fields(use);
+  std::vector<std::string> names{"window_start", "window_end"};
+  std::erase_if(names, [&](const std::string& name) {
+    return !use.fields.contains(name) || shape.find(name) != nullptr || analysis.declarations.variables.contains(name);
+  });
+  return names;
+}
+
+bool directly_follows_window(const Pipeline& pipeline) {
+  const auto last = std::find_if_not(pipeline.before.rbegin(), pipeline.before.rend(),
+                                     [](const vpl::Call* call) { return is_stream_setting(*call); });
+  return last != pipeline.before.rend() && (*last)->name.text == "window";
+}
+
+void check_window_bound(Analysis& analysis, const Pipeline& pipeline, SourceSpan at, const std::string& bound,
+                        const catalog::BoundExpression& argument) {
+  if (!pipeline.shape.may_have(bound)) {
+    analysis
+        .error(
+            code::operator_argument, at,
+            fmt::format("`{}` has no value here, because an operator after the window has replaced the fields", bound))
+        .help = fmt::format("pass it on, as in `.select({0}: {0}, ...)`", bound);
+  } else if (directly_follows_window(pipeline) && !argument.dependence().tables.empty()) {
+    analysis
+        .error(code::operator_argument, at,
+               fmt::format("the argument of an aggregate cannot both read `{}` and look up a table", bound))
+        .help = "look the table up in a `.select` before `.window`; a lookup happens before the bounds are known";
+  }
+}
+
 }  // namespace
+
+void bind_window_bounds(Analysis& analysis, const Pipeline& pipeline, SourceSpan at, catalog::BoundArgument& item) {
+  const auto is_window = [](const vpl::Call* call) { return call->name.text == "window"; };
+  // SQL has rejected the bounds of the query's own window, so these names are columns.
+  if (analysis.binds_sql || std::ranges::none_of(pipeline.before, is_window)) return;
+  for (const catalog::BoundAggregate& call : item.aggregates) {
+    for (const catalog::ExpressionPtr& argument : call.arguments) {
+      if (!argument) continue;
+      for (const std::string& bound : bounds_read_by(analysis, pipeline.shape, *argument)) {
+        if (std::ranges::count(item.names, bound) == 0) item.names.push_back(bound);
+        check_window_bound(analysis, pipeline, at, bound, *argument);
+      }
+    }
+  }
+}
 
 bool bind_calendar_unit(Analysis& analysis, const catalog::Parameter& parameter, const vpl::Expression& value,
                         catalog::BoundArgument& result) {

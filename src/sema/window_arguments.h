@@ -12,4 +12,8 @@ namespace varpulis::sema {
 void add_window_context(Analysis& analysis, const Pipeline& pipeline, const vpl::Call& window,
                         catalog::BoundCall& bound);
 
+/// Lists in `item.names` the bounds of the window that the arguments of its aggregates read, also in lambdas and user
+/// functions. Reports those that cannot have a value.
+void bind_window_bounds(Analysis& analysis, const Pipeline& pipeline, SourceSpan at, catalog::BoundArgument& item);
+
 }  // namespace varpulis::sema

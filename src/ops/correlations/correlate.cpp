@@ -1,5 +1,6 @@
 // .correlate(measure, value, within: d, per: k): measures the recent events of each key, by that key's own time.
 #include "catalog/carried_key.h"
+#include "catalog/key_use.h"
 #include "catalog/missing_history.h"
 #include "data/duration_text.h"
 #include "ops/correlations/correlator.h"
@@ -13,7 +14,10 @@ constexpr auto measure_names =
     std::to_array<std::string_view>({"count", "distinct", "sum", "avg", "percentile", "rules", "sequence"});
 constexpr std::uint64_t correlated_span_max = 36'500 * ns_per_day;
 
-class CorrelateSpec final : public catalog::CorrelationSpec, public catalog::CarriesKey, public catalog::UsesHistory {
+class CorrelateSpec final : public catalog::CorrelationSpec,
+                            public catalog::CarriesKey,
+                            public catalog::UsesHistory,
+                            public catalog::UsesKeys {
  public:
   CorrelateSpec(Settings settings, RootNumbers roots) : settings_(std::move(settings)), roots_(roots) {}
 
@@ -62,6 +66,9 @@ class CorrelateSpec final : public catalog::CorrelationSpec, public catalog::Car
   }
   [[nodiscard]] bool replaces(const state::BlobName& stored) const override {
     return is_earlier_state(settings_, stored);
+  }
+  [[nodiscard]] catalog::KeyUse key_use() const override {
+    return {.keys = {settings_.key, settings_.measure == Measure::distinct ? settings_.value : nullptr}};
   }
   [[nodiscard]] catalog::PatternPtr pattern() const override { return settings_.stream.pattern; }
   [[nodiscard]] catalog::OperatorFlags flags() const override {

@@ -1,7 +1,10 @@
 #include "ops/event_time/event_time_window.h"
 
+#include "catalog/deferred_arguments.h"
+#include "catalog/key_use.h"
 #include "catalog/look_ahead.h"
 #include "catalog/missing_history.h"
+#include "ops/event_time/deferred_aggregates.h"
 #include "ops/event_time/event_time_window_operator.h"
 #include "ops/windows/window_history.h"
 
@@ -24,7 +27,8 @@ using event_time_windows::EventTimeWindows;
 class EventTimeWindowSpec final : public OperatorSpec,
                                   public catalog::UsesHistory,
                                   public catalog::ConvertsState,
-                                  public catalog::LooksAhead {
+                                  public catalog::LooksAhead,
+                                  public catalog::UsesKeys {
  public:
   /// Windows go on as lists.
   explicit EventTimeWindowSpec(std::shared_ptr<const EventTimeWindowPlan> plan) : plan_(std::move(plan)) {}
@@ -34,10 +38,7 @@ class EventTimeWindowSpec final : public OperatorSpec,
   [[nodiscard]] std::unique_ptr<Operator> make() const override {
     const EventTimeWindow& window = plan_->window;
     const bool is_session = window.gap > 0;
-    const bool overlapping = !is_session && grid().slide < grid().size;
-    std::unique_ptr<ClosedWindows> closed =
-        aggregate_ ? aggregated_windows(aggregate_, *roots_, overlapping)
-                   : released_windows(plan_->tells_span, plan_->marks_of_rows, plan_->digest);
+    std::unique_ptr<ClosedWindows> closed = closed_windows();
     if (is_session)
       return std::make_unique<EventTimeWindows<SessionWindows>>(SessionWindows{.gap = window.gap}, *plan_,
                                                                 std::move(closed));
@@ -108,6 +109,10 @@ class EventTimeWindowSpec final : public OperatorSpec,
     std::shared_ptr<const AggregatePlan> less = ops::with_projection(aggregate_, of_output);
     return less == nullptr ? nullptr : std::make_shared<EventTimeWindowSpec>(plan_, AggregateSpec(std::move(less), *roots_));
   }
+  [[nodiscard]] catalog::KeyUse key_use() const override {
+    if (aggregate_) return aggregate_->key_use();
+    return {.keys = {plan_->partition ? plan_->partition->key : nullptr}};
+  }
   [[nodiscard]] StateScope state_scope() const override {
     if (plan_->window.windows.empty.retained > 0)
       return {.hint = "`empty: true` combines all keys; remove it, or use it in a later stream"};
@@ -133,11 +138,8 @@ class EventTimeWindowSpec final : public OperatorSpec,
                                  : EventTime{utc_grid().end_after(row.ns)};
   }
   [[nodiscard]] OperatorSpecPtr fused_with(const OperatorSpec& next) const override {
-    const auto* aggregate = dynamic_cast<const AggregateSpec*>(&next);
-    if (aggregate == nullptr || aggregate_) return nullptr;
-    const std::optional<PartitionKey>& grouping = aggregate->plan()->partition;
-    const bool same_key = grouping ? plan_->partition && plan_->partition->key == grouping->key : !plan_->partition;
-    return same_key ? std::make_shared<EventTimeWindowSpec>(plan_, *aggregate) : nullptr;
+    const AggregateSpec* const aggregate = aggregate_ ? nullptr : aggregate_by_key(next, plan_->partition);
+    return aggregate != nullptr ? std::make_shared<EventTimeWindowSpec>(plan_, *aggregate) : nullptr;
   }
   void look_ahead(std::span<catalog::BoundOperator> operators, const catalog::Globals& globals,
                   bool fast_paths) const override {
@@ -164,7 +166,8 @@ class EventTimeWindowSpec final : public OperatorSpec,
     const std::string key = partition_state_text(plan_->partition);
     const std::string window = fmt::format("window({}) in event time{}{}", plan_->window.windows.text,
                                            plan_->window.is_ranked ? " for ranking" : "", key);
-    return aggregate_ ? fmt::format("{} aggregate{}", window, key) : window;
+    if (!aggregate_) return window;
+    return fmt::format("{} aggregate{}{}", window, key, defers_aggregates() ? catalog::deferred_arguments_mark : "");
   }
   [[nodiscard]] std::string state_bound() const override {
     return fmt::format("{} plus the out-of-order bound{}", plan_->holds,
@@ -190,14 +193,20 @@ class EventTimeWindowSpec final : public OperatorSpec,
   }
 
  private:
+  [[nodiscard]] bool defers_aggregates() const { return aggregate_ && aggregate_->arguments_read_span; }
+  [[nodiscard]] std::unique_ptr<ClosedWindows> closed_windows() const {
+    if (!aggregate_) return released_windows(plan_->tells_span, plan_->marks_of_rows, plan_->digest);
+    if (defers_aggregates()) return deferred_aggregates(aggregate_, *roots_);
+    return aggregated_windows(aggregate_, *roots_, plan_->window.gap == 0 && grid().slide < grid().size);
+  }
   [[nodiscard]] const WindowGrid& grid() const { return plan_->window.windows.grid; }
   [[nodiscard]] bool slides() const { return plan_->window.gap == 0 && grid().slide != grid().size; }
   /// Without `.watermark`, other windows begin at their first row, and `early` changes the form of the aggregates.
   [[nodiscard]] bool continues_arrival_windows(const state::BlobName& saved) const {
     const std::string& text = plan_->window.windows.text;
     const bool has_same_ends = plan_->window.gap > 0 || (plan_->window.is_aligned && !slides());
-    return aggregate_ && has_same_ends && !closes_keys_together() && text.find("early") == std::string::npos &&
-           saved.version == state_version() &&
+    return aggregate_ && !defers_aggregates() && has_same_ends && !closes_keys_together() &&
+           text.find("early") == std::string::npos && saved.version == state_version() &&
            saved.key == fmt::format("window({}){}", text, partition_state_text(plan_->partition));
   }
   [[nodiscard]] UtcGrid utc_grid() const { return {.size = grid().size, .slide = grid().slide}; }

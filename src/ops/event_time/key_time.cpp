@@ -1,5 +1,6 @@
 #include "ops/event_time/key_time.h"
 
+#include "catalog/key_use.h"
 #include "catalog/late_observer.h"
 #include "catalog/look_ahead.h"
 #include "catalog/missing_history.h"
@@ -304,7 +305,10 @@ class KeyTime final : public NestingOperator, public catalog::ShowsState {
   data::Bitmap late_;                                // of the arriving rows; empty: none is late
 };
 
-class KeyTimeSpec final : public OperatorSpec, public catalog::UsesHistory, public catalog::LooksAhead {
+class KeyTimeSpec final : public OperatorSpec,
+                          public catalog::UsesHistory,
+                          public catalog::LooksAhead,
+                          public catalog::UsesKeys {
  public:
   explicit KeyTimeSpec(KeyTimePlan plan) : plan_(std::move(plan)), inner_(*plan_.inner) {}
 
@@ -349,6 +353,7 @@ class KeyTimeSpec final : public OperatorSpec, public catalog::UsesHistory, publ
     changed.inner = inner_.with_projection(of_output);
     return changed.inner ? std::make_shared<KeyTimeSpec>(std::move(changed)) : nullptr;
   }
+  [[nodiscard]] catalog::KeyUse key_use() const override { return catalog::key_use_of(inner_); }
   [[nodiscard]] StateScope state_scope() const override {
     // Rows that the floor releases share a position, by which shards could not order their timeouts.
     if (plan_.out_of_order > 0 && inner_.pattern() && inner_.holds_rows())

@@ -1,5 +1,6 @@
 // .on(A.x == B.y, ...): what a join compares and how. The analysis makes it the first operator of every stream that joins, with the
 // sources at hand; the state is in join_operator.h or asof_operator.h.
+#include "catalog/key_use.h"
 #include "catalog/missing_history.h"
 #include "catalog/state_conversion.h"
 #include "ops/joins/join_operator.h"
@@ -61,7 +62,10 @@ JoinLengths lengths_in(std::string state_key) {
   return lengths;
 }
 
-class JoinSpec final : public OperatorSpec, public catalog::UsesHistory, public catalog::ConvertsState {
+class JoinSpec final : public OperatorSpec,
+                       public catalog::UsesHistory,
+                       public catalog::ConvertsState,
+                       public catalog::UsesKeys {
  public:
   JoinSpec(JoinPlan plan, RootNumbers roots, std::shared_ptr<const std::string> type)
       : plan_(std::make_shared<const JoinPlan>(std::move(plan))), roots_(roots), type_(std::move(type)) {}
@@ -124,6 +128,9 @@ class JoinSpec final : public OperatorSpec, public catalog::UsesHistory, public 
     return fmt::format("rows of the last {}, {}", duration(options.window), cap);
   }
   [[nodiscard]] std::size_t budget_shares() const override { return 1; }
+  [[nodiscard]] catalog::KeyUse key_use() const override {
+    return {.sources = plan_->sources, .computed_keys = {plan_->computed_keys.begin(), plan_->computed_keys.end()}};
+  }
   [[nodiscard]] StateScope state_scope() const override { return join_state_scope(*plan_); }
   [[nodiscard]] std::optional<CarriedField> carried(std::string_view field) const override {
     return carried_join_key(*plan_, field);

@@ -3,6 +3,7 @@
 #include <string>
 #include <vector>
 
+#include "catalog/key_use.h"
 #include "catalog/missing_history.h"
 
 namespace varpulis::ops {
@@ -36,6 +37,12 @@ class Projection {
   [[nodiscard]] std::vector<catalog::ExpressionPtr> expressions() const {
     std::vector<catalog::ExpressionPtr> all(fields_.size());
     std::ranges::transform(fields_, all.begin(), &OutputField::expression);
+    return all;
+  }
+  [[nodiscard]] catalog::KeyUse::Fields definitions() const {
+    catalog::KeyUse::Fields all;
+    all.reserve(fields_.size());
+    for (const OutputField& field : fields_) all.emplace_back(field.name, field.expression);
     return all;
   }
   /// What it makes of an event where all fields have a value; none where several fields have one name.

@@ -29,6 +29,12 @@ std::string KeyedAggregatesPlan::describe() const {
   return aggregates->describe() + (key ? " by " + key->key->text() : "");
 }
 
+catalog::KeyUse KeyedAggregatesPlan::key_use() const {
+  catalog::KeyUse use = aggregates->key_use();
+  if (key) use.keys.push_back(key->key);
+  return use;
+}
+
 void KeyedAggregatesPlan::collect_fields(catalog::FieldUse& use) const {
   aggregates->collect_fields(use);
   if (key) key->key->collect_fields(use);

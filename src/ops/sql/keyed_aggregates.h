@@ -17,6 +17,7 @@ struct KeyedAggregatesPlan {
 
   [[nodiscard]] std::string describe() const;
   void collect_fields(catalog::FieldUse& use) const;
+  [[nodiscard]] catalog::KeyUse key_use() const;
 
   std::shared_ptr<const AggregatePlan> aggregates;
   std::optional<catalog::PartitionKey> key;

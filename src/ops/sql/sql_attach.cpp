@@ -1,4 +1,5 @@
 // Stateless operators that add one value per row: expressions, and the position of a row in its list.
+#include "catalog/key_use.h"
 #include "ops/rows/derived_rows.h"
 #include "ops/rows/evaluate.h"
 #include "ops/rows/projection.h"
@@ -18,7 +19,9 @@ data::ColumnPtr with_booleans_as_numbers(data::ColumnPtr column) {
   return numbers.finish(column->rows);
 }
 
-class SqlAttachSpec final : public ColumnAdderSpec, public std::enable_shared_from_this<SqlAttachSpec> {
+class SqlAttachSpec final : public ColumnAdderSpec,
+                            public std::enable_shared_from_this<SqlAttachSpec>,
+                            public catalog::UsesKeys {
  public:
   SqlAttachSpec(std::vector<std::string> names, const std::vector<OutputField>& fields, bool are_sort_keys)
       : ColumnAdderSpec(std::move(names)), fields_("SELECT", fields), are_sort_keys_(are_sort_keys) {}
@@ -27,6 +30,7 @@ class SqlAttachSpec final : public ColumnAdderSpec, public std::enable_shared_fr
     return std::make_unique<Attach>(shared_from_this());
   }
   [[nodiscard]] std::string describe() const override { return fmt::format("attach({})", fields_.describe()); }
+  [[nodiscard]] catalog::KeyUse key_use() const override { return {.fields = fields_.definitions()}; }
   void collect_fields(catalog::FieldUse& use) const override { fields_.collect_fields(use); }
   [[nodiscard]] std::optional<catalog::CarriedField> carried(std::string_view field) const override {
     const std::optional<catalog::CarriedField> own = fields_.carried(field);

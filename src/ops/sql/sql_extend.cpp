@@ -1,4 +1,5 @@
 // `SELECT *, e AS x` over events of unknown fields: adds or replaces fields. Stateless.
+#include "catalog/key_use.h"
 #include "catalog/missing_history.h"
 #include "ops/lookups/added_fields.h"
 #include "ops/rows/derived_rows.h"
@@ -20,7 +21,7 @@ class SqlExtend final : public catalog::Operator {
   std::shared_ptr<const Projection> fields_;
 };
 
-class SqlExtendSpec final : public catalog::OperatorSpec, public catalog::UsesHistory {
+class SqlExtendSpec final : public catalog::OperatorSpec, public catalog::UsesHistory, public catalog::UsesKeys {
  public:
   explicit SqlExtendSpec(const std::vector<OutputField>& fields)
       : fields_(std::make_shared<Projection>("SELECT", fields)) {
@@ -40,6 +41,7 @@ class SqlExtendSpec final : public catalog::OperatorSpec, public catalog::UsesHi
   [[nodiscard]] std::optional<catalog::CarriedField> carried(std::string_view field) const override {
     return std::ranges::count(names_, field) > 0 ? fields_->carried(field) : OperatorSpec::carried(field);
   }
+  [[nodiscard]] catalog::KeyUse key_use() const override { return {.fields = fields_->definitions()}; }
   [[nodiscard]] catalog::StateScope state_scope() const override { return catalog::StateScope::nothing(); }
   [[nodiscard]] catalog::HistoryUse history_use() const override { return fields_->history_use(); }
 

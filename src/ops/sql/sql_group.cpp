@@ -1,4 +1,5 @@
 // GROUP BY whose groups only grow: without a window until the input ends, or in the steps of CUMULATE.
+#include "catalog/key_use.h"
 #include "catalog/longest_wait.h"
 #include "catalog/timed_operator.h"
 #include "data/duration_text.h"
@@ -194,7 +195,7 @@ class SqlGroup final : public catalog::TimedOperator {
   data::Buffer<std::int64_t> starts_, ends_;
 };
 
-class SqlGroupSpec final : public catalog::OperatorSpec {
+class SqlGroupSpec final : public catalog::OperatorSpec, public catalog::UsesKeys {
  public:
   explicit SqlGroupSpec(GroupPlan plan) : plan_(std::make_shared<const GroupPlan>(std::move(plan))) {}
 
@@ -220,6 +221,7 @@ class SqlGroupSpec final : public catalog::OperatorSpec {
   [[nodiscard]] EventTime earliest_deadline(EventTime row) const override {
     return plan_->cumulates() ? row : EventTime::max();
   }
+  [[nodiscard]] catalog::KeyUse key_use() const override { return plan_->keyed.key_use(); }
   [[nodiscard]] catalog::StateScope state_scope() const override {
     return {.hint = "group by TUMBLE, HOP or SESSION instead"};
   }

@@ -1,6 +1,7 @@
 // Aggregates OVER a frame that ends at the current row, or at its last peer. Each row passes on with their results.
 #include <deque>
 
+#include "catalog/key_use.h"
 #include "data/compare.h"
 #include "data/duration_text.h"
 #include "ops/rows/evaluate.h"
@@ -33,7 +34,9 @@ struct OverPlan {
   [[nodiscard]] bool evicts() const { return rows || range; }
 };
 
-class SqlOverSpec final : public ColumnAdderSpec, public std::enable_shared_from_this<SqlOverSpec> {
+class SqlOverSpec final : public ColumnAdderSpec,
+                          public std::enable_shared_from_this<SqlOverSpec>,
+                          public catalog::UsesKeys {
  public:
   SqlOverSpec(std::vector<std::string> names, OverPlan plan)
       : ColumnAdderSpec(std::move(names)), plan_(std::move(plan)) {}
@@ -51,6 +54,7 @@ class SqlOverSpec final : public ColumnAdderSpec, public std::enable_shared_from
   [[nodiscard]] catalog::OperatorFlags flags() const override {
     return {.needs_order = !plan_.is_sorted, .takes_timestamp_order = !plan_.is_sorted && plan_.in_time_order};
   }
+  [[nodiscard]] catalog::KeyUse key_use() const override { return plan_.keyed.key_use(); }
   [[nodiscard]] catalog::StateScope state_scope() const override {
     using Scope = catalog::StateScope;
     if (!plan_.keyed.key) return {.hint = "add a key with PARTITION BY or GROUP BY"};

@@ -1,6 +1,7 @@
 // ROW_NUMBER with a limit and without a window: stores the first rows of each key, and adds their rank.
 // It emits them at the end of the input or, with `updates`, whenever a rank gets another row.
 #include "catalog/budget_account.h"
+#include "catalog/key_use.h"
 #include "catalog/longest_wait.h"
 #include "data/kept_events.h"
 #include "ops/rows/budget_warning.h"
@@ -22,7 +23,9 @@ struct RankPlan {
   bool emits_updates = false;
 };
 
-class SqlRankSpec final : public ColumnAdderSpec, public std::enable_shared_from_this<SqlRankSpec> {
+class SqlRankSpec final : public ColumnAdderSpec,
+                          public std::enable_shared_from_this<SqlRankSpec>,
+                          public catalog::UsesKeys {
  public:
   SqlRankSpec(std::vector<std::string> names, RankPlan plan)
       : ColumnAdderSpec(std::move(names)), plan_(std::move(plan)) {}
@@ -44,6 +47,7 @@ class SqlRankSpec final : public ColumnAdderSpec, public std::enable_shared_from
     return {.holds_rows = true, .needs_order = true, .longest_wait = catalog::unbounded_wait};
   }
   [[nodiscard]] catalog::Lineage lineage() const override { return {.several = true, .later = true}; }
+  [[nodiscard]] catalog::KeyUse key_use() const override { return {.keys = {plan_.key}}; }
   [[nodiscard]] catalog::StateScope state_scope() const override {
     if (!plan_.emits_updates) return {.hint = "rank the rows of a window instead"};
     return {

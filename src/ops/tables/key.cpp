@@ -1,5 +1,6 @@
 // .key(e), .delete_when(c), .expire(d): the clauses of a `table` declaration, which are bound as one operator.
 #include "catalog/key_fields.h"
+#include "catalog/key_use.h"
 #include "data/duration_text.h"
 #include "ops/rows/saturated_time.h"
 #include "ops/tables/row_wise_chain.h"
@@ -8,7 +9,7 @@
 namespace varpulis::ops {
 namespace {
 
-class KeySpec final : public catalog::TableSpec {
+class KeySpec final : public catalog::TableSpec, public catalog::UsesKeys {
  public:
   explicit KeySpec(TablePlan plan) : plan_(std::make_shared<const TablePlan>(std::move(plan))) {}
 
@@ -51,6 +52,10 @@ class KeySpec final : public catalog::TableSpec {
   }
   [[nodiscard]] std::optional<catalog::CarriedField> carried(std::string_view field) const override {
     return plan_->use.file ? std::nullopt : carried_through(plan_->row_wise, field);
+  }
+  [[nodiscard]] catalog::KeyUse key_use() const override {
+    if (plan_->use.file) return {};
+    return {.before = catalog::specs_of(plan_->row_wise), .keys = {plan_->key}};
   }
   [[nodiscard]] catalog::StateScope state_scope() const override {
     if (plan_->emits_expiries())

@@ -2,6 +2,7 @@
 #include "ops/tables/table_aggregate.h"
 
 #include "catalog/discarded_effects.h"
+#include "catalog/key_use.h"
 #include "data/compare.h"
 #include "ops/rows/key_evaluation.h"
 #include "ops/rows/misnamed_field.h"
@@ -227,7 +228,7 @@ class TableAggregate final : public catalog::TableAggregateOperator {
   ResultKeys keys_;
 };
 
-class TableAggregateSpec final : public catalog::OperatorSpec, public catalog::CarriesKey {
+class TableAggregateSpec final : public catalog::OperatorSpec, public catalog::CarriesKey, public catalog::UsesKeys {
  public:
   TableAggregateSpec(std::shared_ptr<const AggregateSpec> aggregate, RowWiseOperators row_wise)
       : aggregate_(std::move(aggregate)), row_wise_(std::move(row_wise)) {}
@@ -253,6 +254,11 @@ class TableAggregateSpec final : public catalog::OperatorSpec, public catalog::C
   }
   [[nodiscard]] catalog::OperatorSpecPtr with_projection(const catalog::FieldUse& of_output) const override {
     return around(aggregate_->with_projection(of_output));
+  }
+  [[nodiscard]] catalog::KeyUse key_use() const override {
+    catalog::KeyUse use = aggregate_->key_use();
+    use.before = catalog::specs_of(*row_wise_);
+    return use;
   }
   [[nodiscard]] catalog::StateScope state_scope() const override {
     return {.hint = "move the aggregate over the table to a separate program"};

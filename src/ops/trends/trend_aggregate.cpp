@@ -1,6 +1,7 @@
 // .trend_aggregate(n: count_trends(), ...): aggregates over all trends of a pattern. The analysis puts it in the place of `->`; which functions
 // over which steps is in the pattern's description.
 #include "catalog/carried_key.h"
+#include "catalog/key_use.h"
 #include "catalog/longest_wait.h"
 #include "catalog/missing_history.h"
 #include "data/duration_text.h"
@@ -34,7 +35,7 @@ std::string window_text(const TrendWindow& window) {
   return window.aligned ? window.aligned->text : data::described_duration(window.size);
 }
 
-class TrendSpec final : public OperatorSpec, public catalog::UsesHistory {
+class TrendSpec final : public OperatorSpec, public catalog::UsesHistory, public catalog::UsesKeys {
  public:
   TrendSpec(PatternPtr pattern, bool event_time, bool shows_stream, bool fast_paths, RootNumbers roots,
             std::shared_ptr<const std::string> type, bool carries_key = false)
@@ -112,6 +113,7 @@ class TrendSpec final : public OperatorSpec, public catalog::UsesHistory {
   [[nodiscard]] ExpressionPtr grows_with() const override {
     return pattern_->within || pattern_->trends->window ? nullptr : pattern_->partition;
   }
+  [[nodiscard]] catalog::KeyUse key_use() const override { return {.pattern = pattern_}; }
   [[nodiscard]] StateScope state_scope() const override {
     if (!pattern_->partition) return {.hint = "add `.partition_by` with a field that the events of all steps share"};
     if (!pattern_->negations.empty() || (aligned() != nullptr && aligned()->empty.retained > 0))

@@ -223,6 +223,7 @@ std::shared_ptr<const AggregatePlan> bind_aggregates(const BoundCall& call, Diag
   plan.type = std::make_shared<const std::string>(call.stream);
   for (const BoundArgument& argument : call.arguments) {
     plan.calls.insert(plan.calls.end(), argument.aggregates.begin(), argument.aggregates.end());
+    plan.arguments_read_span = plan.arguments_read_span || !argument.names.empty();  // see sema/window_arguments.h
   }
   std::set<std::string_view> aliases;
   for (const BoundArgument& argument : call.arguments) {

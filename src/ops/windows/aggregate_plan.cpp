@@ -69,6 +69,23 @@ void AggregatePlan::collect_fields(FieldUse& use) const {
   if (partition) partition->key->collect_fields(use);
 }
 
+KeyUse AggregatePlan::key_use() const {
+  KeyUse use;
+  if (partition) use.keys.push_back(partition->key);
+  std::unordered_map<std::string, ExpressionPtr> picked;  // the arguments of which a call returns a value, by `#k`
+  for (std::size_t k = 0; k < calls.size(); ++k) {
+    if (calls[k].arguments.empty() || !calls[k].arguments.front()) continue;
+    const std::string_view name = without_sql_prefix(calls[k].descriptor->name);
+    if (name == "count_distinct") use.keys.push_back(calls[k].arguments.front());
+    if (name == "first" || name == "last") picked.emplace(fmt::format("#{}", k), calls[k].arguments.front());
+  }
+  for (const Item& item : items) {
+    if (const auto found = picked.find(item.expression->text()); found != picked.end())
+      use.fields.emplace_back(item.alias, found->second);
+  }
+  return use;
+}
+
 bool AggregatePlan::asks_for_span(const FieldUse& use) const {
   return std::ranges::any_of(window_span_names, [&](std::string_view name) {
     return use.fields.contains(name) && std::ranges::find(items, name, &Item::alias) == items.end();

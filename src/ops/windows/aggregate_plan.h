@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "catalog/carried_key.h"
+#include "catalog/key_use.h"
 #include "catalog/missing_history.h"
 #include "catalog/table.h"
 #include "data/column_builder.h"
@@ -34,9 +35,11 @@ struct AggregatePlan {
   bool carries_key = false;                                     // the events have their key in catalog::key_column
   bool is_digested = false;                                     // the results of the calls arrive in `digest_column`
   bool tells_span = false;                         // `window_start` or `window_end` is read, in an item or of the events
+  bool arguments_read_span = false;                // so they can be evaluated only when the window closes
 
   [[nodiscard]] std::string describe() const;
   void collect_fields(catalog::FieldUse& use) const;
+  [[nodiscard]] catalog::KeyUse key_use() const;
   /// That of a window, with these aggregates.
   [[nodiscard]] catalog::HistoryUse history_use(catalog::HistoryUse of_window) const {
     of_window.calls = calls;
@@ -109,7 +112,8 @@ void report_left_out(const AggregatePlan& plan, std::size_t call, std::uint64_t 
 class AggregateSpec final : public catalog::OperatorSpec,
                             public catalog::CarriesKey,
                             public catalog::UsesHistory,
-                            public catalog::AggregatesWithTables {
+                            public catalog::AggregatesWithTables,
+                            public catalog::UsesKeys {
  public:
   AggregateSpec(std::shared_ptr<const AggregatePlan> plan, RootNumbers roots) : plan_(std::move(plan)), roots_(roots) {}
   [[nodiscard]] const std::shared_ptr<const AggregatePlan>& plan() const { return plan_; }
@@ -126,6 +130,7 @@ class AggregateSpec final : public catalog::OperatorSpec,
   [[nodiscard]] catalog::FieldUse fields_read(catalog::FieldUse of_output) const override;
   [[nodiscard]] std::string state_key() const override { return "aggregate"; }
   [[nodiscard]] std::string state_bound() const override { return "1 counter"; }
+  [[nodiscard]] catalog::KeyUse key_use() const override { return plan_->key_use(); }
   [[nodiscard]] catalog::StateScope state_scope() const override { return catalog::StateScope::nothing(); }
   [[nodiscard]] std::optional<catalog::CarriedField> carried(std::string_view field) const override { return carried_field(*plan_, field); }
   [[nodiscard]] catalog::HistoryUse history_use() const override { return plan_->history_use({}); }
@@ -139,5 +144,14 @@ class AggregateSpec final : public catalog::OperatorSpec,
   std::shared_ptr<const AggregatePlan> plan_;
   RootNumbers roots_;
 };
+
+/// `spec`, if it is an aggregate that groups by the key of the window before it. Otherwise null.
+[[nodiscard]] inline const AggregateSpec* aggregate_by_key(const catalog::OperatorSpec& spec,
+                                                           const std::optional<catalog::PartitionKey>& key) {
+  const auto* const aggregate = dynamic_cast<const AggregateSpec*>(&spec);
+  if (aggregate == nullptr) return nullptr;
+  const std::optional<catalog::PartitionKey>& grouping = aggregate->plan()->partition;
+  return (grouping ? key && key->key == grouping->key : !key) ? aggregate : nullptr;
+}
 
 }  // namespace varpulis::ops

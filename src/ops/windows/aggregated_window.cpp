@@ -1,5 +1,6 @@
 #include "ops/windows/aggregated_window.h"
 
+#include "catalog/key_use.h"
 #include "catalog/missing_history.h"
 #include "data/result_marks.h"
 #include "ops/windows/argument_rings.h"
@@ -166,7 +167,10 @@ class AggregatedWindow final : public WindowedOperator {
   bool slides_, rejoins_;
 };
 
-class AggregatedWindowSpec final : public OperatorSpec, public catalog::UsesHistory, public catalog::ConvertsState {
+class AggregatedWindowSpec final : public OperatorSpec,
+                                   public catalog::UsesHistory,
+                                   public catalog::ConvertsState,
+                                   public catalog::UsesKeys {
  public:
   AggregatedWindowSpec(std::shared_ptr<const WindowPlan> window, std::shared_ptr<const AggregatePlan> aggregate, RootNumbers roots)
       : window_(std::move(window)), aggregate_(std::move(aggregate)), roots_(roots) {}
@@ -190,6 +194,7 @@ class AggregatedWindowSpec final : public OperatorSpec, public catalog::UsesHist
   [[nodiscard]] const catalog::AlignedWindows* aligned_windows() const override {
     return window_->event_time ? window_->event_time->aligned() : nullptr;
   }
+  [[nodiscard]] catalog::KeyUse key_use() const override { return aggregate_->key_use(); }
   [[nodiscard]] StateScope state_scope() const override { return window_->state_scope(); }
   [[nodiscard]] std::optional<CarriedField> carried(std::string_view field) const override { return carried_field(*aggregate_, field); }
   [[nodiscard]] ExpressionPtr grows_with() const override { return window_->kept_for_ever(); }

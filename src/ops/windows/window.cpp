@@ -1,5 +1,6 @@
 // .window(size), .window(size, sliding: slide), .window(session: gap), with times or numbers of events: collects rows into windows. The
 // kinds of windows are policies; what comes of a window is up to the operator behind it.
+#include "catalog/deferred_arguments.h"
 #include "catalog/look_ahead.h"
 #include "catalog/missing_history.h"
 #include "ops/windows/aggregated_window.h"
@@ -59,11 +60,10 @@ class WindowSpec final : public RowLimitSpec,
     return plan_->event_time ? plan_->event_time->aligned() : nullptr;
   }
   [[nodiscard]] OperatorSpecPtr fused_with(const OperatorSpec& next) const override {
-    const auto* aggregate = dynamic_cast<const AggregateSpec*>(&next);
-    if (aggregate == nullptr) return nullptr;
-    const std::optional<PartitionKey>& grouping = aggregate->plan()->partition;
-    const bool same_key = grouping ? plan_->partition && plan_->partition->key == grouping->key : !plan_->partition;
-    return same_key ? aggregated_window(plan_, *aggregate) : nullptr;
+    const AggregateSpec* const aggregate = aggregate_by_key(next, plan_->partition);
+    // The fused operator evaluates the arguments on arrival, before the bounds are known.
+    if (aggregate == nullptr || aggregate->plan()->arguments_read_span) return nullptr;
+    return aggregated_window(plan_, *aggregate);
   }
   [[nodiscard]] OperatorSpecPtr in_chain(const ChainPlace& place) const override {
     if (!place.has_waiting_readers) return nullptr;
@@ -75,10 +75,12 @@ class WindowSpec final : public RowLimitSpec,
     return can_rank(*plan_, limit) ? std::make_shared<WindowSpec>(plan_, limit) : nullptr;
   }
   void look_ahead(std::span<BoundOperator> operators, const Globals& globals, bool fast_paths) const override {
-    if (operators.size() > 1 && fused_with(*operators[1].spec)) {
+    if (const auto* aggregate =
+            operators.size() > 1 ? aggregate_by_key(*operators[1].spec, plan_->partition) : nullptr) {
       // As in the fused operator, the aggregate has the marks of its window.
       auto plan = std::make_shared<WindowPlan>(*plan_);
       plan->marks_of_rows = missing_history_marks();
+      plan->defers_arguments = aggregate->plan()->arguments_read_span;
       operators.front().spec = std::make_shared<WindowSpec>(std::move(plan), limit_);
       return;
     }
@@ -87,6 +89,7 @@ class WindowSpec final : public RowLimitSpec,
       operators.front().spec = std::make_shared<WindowSpec>(plan_, limit_, std::move(digest));
   }
   [[nodiscard]] std::string state_key() const override {
+    if (plan_->defers_arguments) return plan_->state_key().append(deferred_arguments_mark);
     return limit_ ? limited_state_key(plan_->state_key(), *limit_) : plan_->state_key();
   }
   [[nodiscard]] std::uint32_t state_version() const override { return window_state_version(plan_->partition, 1); }

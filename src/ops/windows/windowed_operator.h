@@ -21,6 +21,7 @@ struct WindowPlan {
   bool tells_span = false;                         // the rows of a window say when it began and ended
   bool holds_every_row = false;                    // its readers wait for the oldest row, not for an aggregate
   std::uint8_t marks_of_rows = 0xff;               // those that released rows keep
+  bool defers_arguments = false;                   // see catalog::deferred_arguments_mark
   [[nodiscard]] catalog::OperatorFlags flags() const;
   [[nodiscard]] std::string describe() const;
   /// describe() without `time:`, on which the stored state does not depend.

@@ -80,10 +80,8 @@ class FutileConditions(Program):
 
     def test_aggregates(self) -> None:
         for window in WINDOWS:
-            for item, part in (("sum(revenue)", "`revenue`"), ("sum(fraud)", "count_if"), ("sum(amuont)", "`amount`"),
-                               ("count_if(timestamp >= window_start + 30s)", "`window_start`")):
+            for item, part in (("sum(revenue)", "`revenue`"), ("sum(fraud)", "count_if"), ("sum(amuont)", "`amount`")):
                 self.check(f"Sale {window} .aggregate(n: {item}) .emit()", self.sales(), part)
-        self.check("Sale .select(a: amount) .window(1m) .aggregate(n: last(window_end)) .emit()", self.sales(), "W104")
         self.check("all Sale as s .within(1m) .emit(n: coalesce(sum(s.fraud), 0))", self.sales(), "count_if")
         self.check("A .window(1) .aggregate(n: sum(xs)) .emit()", self.events({"xs": [1]}), "`xs`", "array")
 
