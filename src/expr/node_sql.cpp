@@ -7,6 +7,7 @@
 #include "expr/node.h"
 #include "expr/operator_text.h"
 #include "expr/sql_remarks.h"
+#include "expr/sql_structure.h"
 #include "expr/suspects.h"
 
 namespace varpulis::expr {
@@ -82,6 +83,11 @@ class SqlNode final : public Node {
     if (notation == Notation::postfix) (out += ' ').append(word);
   }
 
+  [[nodiscard]] Structure as_call() const {
+    if (site_.operation.notation == Notation::invisible) return sql_structure_of(operands_[0]);
+    return {.form = Structure::Form::call, .name = std::string(site_.operation.name), .operands = operands_};
+  }
+
  private:
   using Notation = SqlOperation::Notation;
 
@@ -135,6 +141,7 @@ class SqlResult final : public Node {
   void collect_fields(catalog::FieldUse& use) const override { value_->collect_fields(use); }
   int precedence() const override { return as_node(value_).precedence(); }
   void write(std::string& out) const override { as_node(value_).write(out); }
+  [[nodiscard]] const ExpressionPtr& wrapped() const { return value_; }
 
  private:
   ExpressionPtr value_;
@@ -159,6 +166,13 @@ ExpressionPtr sql_operation(const SqlOperation& operation, std::vector<Expressio
   watch_sql_site(site, operands);
   return fold(std::make_shared<SqlNode>(std::move(site), std::move(operands)),
               std::ranges::count(constants, nullptr) == 0);
+}
+
+Structure sql_structure_of(const ExpressionPtr& expression) {
+  if (const auto* const result = dynamic_cast<const SqlResult*>(expression.get()))
+    return sql_structure_of(result->wrapped());
+  const auto* const node = dynamic_cast<const SqlNode*>(expression.get());
+  return node != nullptr ? node->as_call() : Structure();
 }
 
 ExpressionPtr sql_result(ExpressionPtr value) {

@@ -1,6 +1,7 @@
 #include "hosting/program_sink.h"
 
 #include "base/json_writer.h"
+#include "runtime/key_warning.h"
 
 namespace varpulis::hosting {
 
@@ -64,7 +65,9 @@ void Program::Sink::alert(std::string_view stream, std::string_view message, std
 }
 
 void Program::Sink::warning(std::string_view stream, std::string_view message) {
-  program_.tell(fmt::format("{}: {}", stream, message));
+  const std::string text = fmt::format("{}: {}", stream, message);
+  if (message.find(runtime::different_keys_phrase) != std::string_view::npos) program_.warn(text);
+  else program_.tell(text);
 }
 
 }  // namespace varpulis::hosting

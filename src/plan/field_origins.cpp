@@ -6,7 +6,7 @@
 #include "catalog/key_use.h"
 #include "catalog/table.h"
 #include "data/any_case.h"
-#include "expr/structure.h"
+#include "expr/sql_structure.h"
 
 namespace varpulis::plan {
 namespace {
@@ -37,7 +37,14 @@ const catalog::OperatorSpec* step_back(RowsAt& rows, catalog::OperatorSpecPtr& o
   return rows.stage->operators[rows.op].spec.get();
 }
 
-KeySource::Conversion conversion_by(std::string_view function) {
+KeySource::Conversion conversion_by(const expr::Structure& call) {
+  const std::string& function = call.name;
+  if (function == "cast" && call.operands.size() > 1) {
+    const std::string type = call.operands[1]->text();
+    if (type == "\"varchar\"" && call.operands.size() == 2) return KeySource::Conversion::to_string;
+    if (type == "\"int\"") return KeySource::Conversion::to_int;
+  }
+  if (call.operands.size() != 1) return KeySource::Conversion::none;
   if (function == "to_string" || function == "str") return KeySource::Conversion::to_string;
   if (function == "to_int" || function == "int" || function == "try_int") return KeySource::Conversion::to_int;
   return KeySource::Conversion::none;
@@ -95,6 +102,8 @@ class FieldOrigins::Tracer {
     const expr::Structure part = expr::structure_of(traced);
     if (expressions_ > traced_expressions_max || part.form == Form::variable || part.read_as_time) return lose();
     if (part.form == Form::call) return call(rows, part, std::move(source));
+    if (const expr::Structure sql = expr::sql_structure_of(traced); sql.form == Form::call)
+      return call(rows, sql, std::move(source));
     if (part.form == Form::member && !part.operands.empty()) {
       source.members.insert(source.members.begin(), part.name.substr(part.name.find('.') + 1));
       return expression(rows, part.operands.front(), std::move(source));
@@ -136,9 +145,8 @@ class FieldOrigins::Tracer {
       for (const catalog::ExpressionPtr& operand : part.operands) expression(rows, operand, source);
       return;
     }
-    const KeySource::Conversion conversion = conversion_by(part.name);
-    if (conversion == KeySource::Conversion::none || part.operands.size() != 1 || !source.members.empty())
-      return lose();
+    const KeySource::Conversion conversion = conversion_by(part);
+    if (conversion == KeySource::Conversion::none || !source.members.empty()) return lose();
     if (source.conversion == KeySource::Conversion::none) source.conversion = conversion;  // the last one decides
     expression(rows, part.operands.front(), std::move(source));
   }

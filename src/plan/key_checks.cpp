@@ -115,6 +115,8 @@ void KeyChecks::add_partition(const catalog::PatternDescription& pattern, const 
   for (const catalog::PatternPart& alternative : pattern.alternatives) {
     std::vector<RowsAt> inputs;
     add_rows_of_part(pattern, alternative, stage, inputs);
+    catalog::for_each_silence(pattern, alternative,
+                              [&](std::uint32_t step) { inputs.push_back(rows_of_step(stage, pattern.steps[step])); });
     for (const std::uint32_t negation : pattern.cancels)
       inputs.push_back({.stage = &stage, .type = pattern.negations[negation].type});
     std::vector<KeyTrace> sides;

@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include "data/any_case.h"
+#include "runtime/key_warning.h"
 
 namespace varpulis::runtime {
 namespace {
@@ -61,10 +62,12 @@ std::string key_source_text(const plan::KeySource& source) {
 
 std::string key_types_warning(const plan::KeySource& number, const plan::KeySource& string) {
   const std::string first = key_source_text(number), second = key_source_text(string);
+  const std::string other =
+      first == second ? "in some events and a string in others" : fmt::format("and {} is a string", second);
   return fmt::format(
-      "{} is a number {}, so they are different keys even if their digits are equal. Hint: convert the key to one "
-      "type with `to_string(...)` or `to_int(...)`, or in SQL with CAST",
-      first, first == second ? "in some events and a string in others" : fmt::format("and {} is a string", second));
+      "{} is a number {}, so {}. Hint: convert the key to one type with `to_string(...)` or `to_int(...)`, or in SQL "
+      "with CAST",
+      first, other, different_keys_phrase);
 }
 
 }  // namespace

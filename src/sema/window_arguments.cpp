@@ -81,21 +81,40 @@ std::vector<std::string> bounds_read_by(const Analysis& analysis, const Shape& s
   return names;
 }
 
-bool directly_follows_window(const Pipeline& pipeline) {
+/// Null unless the next operator directly follows a window.
+const vpl::Call* window_before(const Pipeline& pipeline) {
   const auto last = std::find_if_not(pipeline.before.rbegin(), pipeline.before.rend(),
                                      [](const vpl::Call* call) { return is_stream_setting(*call); });
-  return last != pipeline.before.rend() && (*last)->name.text == "window";
+  return last != pipeline.before.rend() && (*last)->name.text == "window" ? *last : nullptr;
+}
+
+/// Without `.watermark`, only a window that aggregates on arrival can stamp its results with its end.
+bool needs_arguments_on_arrival(const Analysis& analysis, const Pipeline& pipeline, const vpl::Call& window) {
+  const auto is_time_end = [](const vpl::Argument& argument) {
+    if (!argument.name || argument.name->text != "time" || !argument.value) return false;
+    const std::string* const word = bare_name(*argument.value);
+    return word == nullptr || *word != "last";
+  };
+  const auto stream = analysis.declarations.streams.find(pipeline.stream);
+  return stream != analysis.declarations.streams.end() && std::ranges::any_of(window.arguments, is_time_end) &&
+         !WindowSurroundings(*stream->second, window, false).under_watermark;
 }
 
 void check_window_bound(Analysis& analysis, const Pipeline& pipeline, SourceSpan at, const std::string& bound,
                         const catalog::BoundExpression& argument) {
+  const vpl::Call* const window = window_before(pipeline);
   if (!pipeline.shape.may_have(bound)) {
     analysis
         .error(
             code::operator_argument, at,
             fmt::format("`{}` has no value here, because an operator after the window has replaced the fields", bound))
         .help = fmt::format("pass it on, as in `.select({0}: {0}, ...)`", bound);
-  } else if (directly_follows_window(pipeline) && !argument.dependence().tables.empty()) {
+  } else if (window != nullptr && needs_arguments_on_arrival(analysis, pipeline, *window)) {
+    analysis
+        .error(code::operator_argument, at,
+               fmt::format("the argument of an aggregate cannot read `{}` with `time: end` but no `.watermark`", bound))
+        .help = "add `.watermark` or remove `time: end`; if the events have a field with this name, declare it";
+  } else if (window != nullptr && !argument.dependence().tables.empty()) {
     analysis
         .error(code::operator_argument, at,
                fmt::format("the argument of an aggregate cannot both read `{}` and look up a table", bound))

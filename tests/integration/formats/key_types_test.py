@@ -67,7 +67,7 @@ GROUPING = {
     "NestedLink": "A as a -> B where user.id == a.user.id .within(1m)",
     "NestedJoin": "join(A, B) .on(A.user.id == B.user.id) .window(1m)",
     "CompositeLookup": "A .where([site, k] in {S}Pairs)",
-    "TableOfBoth": "A .where(site in {S}Both)",
+    "Merged": "A .where(k in {S}Both)",
 }
 TABLES = {"Table": "B .key(k)", "Pairs": "B .select(s: site, id: k) .key(s, id)", "Both": f"{BOTH} .key(k)"}
 # Rules between the input B and the operator.
@@ -122,7 +122,7 @@ def events(key_of_b: Key) -> list[dict[str, Any]]:
 
 
 def key_warnings(log: str) -> list[str]:
-    return [line for line in log.splitlines() if "different keys" in line or "never equals" in line]
+    return [line for line in log.splitlines() if "digits are equal" in line or "never equals" in line]
 
 
 def streams_in(warnings: list[str]) -> list[str]:
@@ -130,6 +130,8 @@ def streams_in(warnings: list[str]) -> list[str]:
 
 
 class KeyTypes(Program):
+    maxDiff = None
+
     def warnings(self, program: str, rows: list[dict[str, Any]], *options: str) -> list[str]:
         files = self.path("rules.vpl", program), self.path("in.jsonl", "".join(json.dumps(row) + "\n" for row in rows))
         return key_warnings(self.run_program("run", "--dead-letter", "none", *options, *files).stderr)
@@ -169,7 +171,7 @@ class KeyTypes(Program):
                 with self.subTest(query=query, mode=mode):
                     found = self.warnings(query, events(str), *mode)
                     self.assertEqual(len(found), 1, found)
-                    self.assertRegex(found[0], "(?i)`k` of `A` is a number.*`k` of `B`")
+                    self.assertRegex(found[0], r"(?i)`k` of `A` is a number.*`(k|to_string\(k\))` of `B`")
             if "CREATE" not in query:
                 self.assertEqual(self.warnings(query, events(int)), [], query)
 

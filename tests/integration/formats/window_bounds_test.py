@@ -39,14 +39,14 @@ class WindowBounds(Program):
 
     def results(self, program: str, *options: str, **fields: Any) -> list[dict[str, Any]]:
         rows, log = self.run_rules(program, *options, **fields)
-        self.assertNotIn("window_", log)
+        self.assertNotIn("`window_", log)
         self.assertTrue(rows)
         return rows
 
     def test_every_window_has_the_same_results_and_the_bounds_of_its_items(self) -> None:
         for setting in SETTINGS:
             for window in WINDOWS:
-                if ".watermark" in setting and "early" in window:
+                if ("early" if ".watermark" in setting else "time: end") in window:
                     continue
                 for ranking in ("", ".top(1, by: n desc)") if "align" in window else ("",):
                     self.check_window(f"A {setting} {window}", ranking)
@@ -91,7 +91,7 @@ class WindowBounds(Program):
 
     def test_a_field_takes_precedence(self) -> None:
         for declaration in ("", "event A:\n    window_start: int\n"):
-            for window in (".window(20s)", ".window(20s, align: true, time: end)"):
+            for window in (".window(20s)", ".window(20s, sliding: 10s, align: true)"):
                 rows = self.results(f"{declaration}stream S = A {window} .aggregate(n: max(window_start)) .emit()", window_start=5)
                 self.assertEqual({row["n"] for row in rows}, {5})
 
@@ -102,6 +102,7 @@ class WindowBounds(Program):
     def test_rejected_programs(self) -> None:
         for stream, part in (("A .window(10s) .select(t: timestamp) .aggregate(n: sum(outer(t)))", "replaced the fields"),
                              ("A .window(10s) .aggregate(n: count_if(k in T and outer(timestamp) > 2))", "look up a table"),
+                             ("A .window(10s, time: end) .aggregate(n: sum(outer(timestamp)))", "`time: end`"),
                              ("A -> all A as a .within(1m) .window(1m) .trend_aggregate(n: max_trends(window_start))", "window_start"),
                              ("A -> all A as a .within(1m) .window(1m) .emit(n: sum(if window_start > a.timestamp then a.at else 0))", "window_start")):
             _, log = self.run_rules(f"{FUNCTIONS}table T = A .key(k)\nstream S = {stream} .emit()", code=1)
