@@ -47,8 +47,8 @@ data::Bitmap unexpectedly_missing(const BoundExpression& expression, const data:
 
 void report_remark(const Remark& remark, const data::Rows& rows, std::size_t i, Effects& effects) {
   if (remark.kind == Remark::Kind::hidden_error) effects.count(Counter::type_error, remark.count);
-  if (remark.kind == sql_remark::integer_division || remark.kind == sql_remark::float_division)
-    effects.warn_of_both(rows, i, remark.topic, remark.kind == sql_remark::float_division ? 1 : 0, remark.message);
+  if (remark.kind == Remark::Kind::integer_division || remark.kind == Remark::Kind::float_division)
+    effects.warn_of_both(rows, i, remark.topic, remark.kind == Remark::Kind::float_division ? 1 : 0, remark.message);
   else effects.warn_once(rows, i, remark.topic, remark.message);
 }
 

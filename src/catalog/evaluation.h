@@ -52,6 +52,11 @@ struct Remark {
     json_in_text,     // a member was read from a string that holds a JSON object
     doubtful_time,    // a local time occurs twice or not at all
     missing_member,   // a lambda has no value for an element that lacks a member
+    // Of SQL. Each operation marks only its first such row of a batch.
+    quoted_number,     // a sort key is a number in a string
+    inexact_decimal,   // a decimal has more digits than a float holds
+    integer_division,  // it dropped a remainder; reported only with the next kind
+    float_division,
   };
   Kind kind = Kind::hidden_error;
   std::string topic;  // warnings are given once for each

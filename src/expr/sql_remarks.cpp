@@ -54,9 +54,9 @@ std::optional<std::pair<std::size_t, std::size_t>> misordered(const SqlSite& sit
 std::optional<Remark::Kind> kind_of_division(const Value& left, const Value& right) {
   const Value &a = data::for_calculation(left), &b = data::for_calculation(right);
   if (!a.is_number() || !b.is_number()) return std::nullopt;
-  if (a.kind() == data::Kind::real || b.kind() == data::Kind::real) return kinds::float_division;
+  if (a.kind() == data::Kind::real || b.kind() == data::Kind::real) return Remark::Kind::float_division;
   const bool has_remainder = b.as_integer() != 0 && b.as_integer() != -1 && a.as_integer() % b.as_integer() != 0;
-  return has_remainder ? std::optional(kinds::integer_division) : std::nullopt;
+  return has_remainder ? std::optional(Remark::Kind::integer_division) : std::nullopt;
 }
 
 bool is_inexact(double x, double factor) {
@@ -80,7 +80,7 @@ void suspect_divisions(const Scope& scope, SqlData operands) {
   auto [seeks_integers, seeks_floats] = possible_divisions(operands);
   for (std::size_t i = 0; i < scope.size() && (seeks_integers || seeks_floats); ++i) {
     const std::optional<Remark::Kind> kind = kind_of_division(operands[0].value(i), operands[1].value(i));
-    if (kind && std::exchange(*kind == kinds::integer_division ? seeks_integers : seeks_floats, false))
+    if (kind && std::exchange(*kind == Remark::Kind::integer_division ? seeks_integers : seeks_floats, false))
       scope.suspect(i, *kind);
   }
 }
@@ -91,7 +91,7 @@ void suspect_sort_key(const Scope& scope, const data::Column& column) {
   for (std::size_t i = 0; i < column.rows; ++i) {
     if (!is_text && !is_plain_text(column.values[i])) continue;
     if (kinds::is_quoted_number(is_text ? column.texts[i].view() : column.values[i].as_text()))
-      return scope.suspect(i, kinds::quoted_number);
+      return scope.suspect(i, Remark::Kind::quoted_number);
   }
 }
 
@@ -100,7 +100,7 @@ void suspect_decimals(const Scope& scope, const data::Column& column, std::int64
   const double factor = data::decimal_factor(scale);
   for (std::size_t i = 0; i < column.rows; ++i) {
     if (!column.is_integer(i) && is_inexact(column.as_reals()[i], factor))
-      return scope.suspect(i, kinds::inexact_decimal);
+      return scope.suspect(i, Remark::Kind::inexact_decimal);
   }
 }
 
@@ -120,13 +120,13 @@ std::optional<catalog::Remark::Kind> sql_remark_kind(const SqlSite& site, SqlVal
       if (misordered(site, values)) return Remark::Kind::numbers_as_text;
       break;
     case Watch::sort_key:
-      if (is_plain_text(result) && kinds::is_quoted_number(result.as_text())) return kinds::quoted_number;
+      if (is_plain_text(result) && kinds::is_quoted_number(result.as_text())) return Remark::Kind::quoted_number;
       break;
     case Watch::division: return kind_of_division(values[0], values[1]);
     case Watch::decimal:
       if (result.kind() == data::Kind::real && values.back().as_integer() >= 0 &&
           is_inexact(result.as_real(), data::decimal_factor(values.back().as_integer())))
-        return kinds::inexact_decimal;
+        return Remark::Kind::inexact_decimal;
       break;
   }
   return std::nullopt;

@@ -106,9 +106,9 @@ struct InputSettings {
 /// An event type that SQL reads, directly or through streams.
 struct SqlTable {
   std::string type;
-  bool any_case = false;         // events may spell the type in any ASCII case
-  std::string time_column = {};  // may be marked (data/any_case.h); empty: no query names one
-  std::string time_format = {};  // as in `@time(format:)`; empty: any
+  bool any_case = false;          // events may spell the type in any ASCII case
+  std::string time_column = {};   // may be marked (data/any_case.h); empty: no query names one
+  std::string time_format = {};   // as in `@time(format:)`; empty: any
   bool is_time_optional = false;  // input without the time column is processed in arrival order
 };
 

@@ -13,7 +13,9 @@ bool can_retract(const Query& query, const Query& results) {
   bool can = true;
   const auto check = [&](const Expression& root) {
     walk(root, [&](const Expression& each) {
-      can = can && !is_among(each.kind == Expression::Kind::call ? each.text : "", {"FIRST_VALUE", "LAST_VALUE", "ANY_VALUE", "ARBITRARY", "ARRAY_AGG", "LISTAGG", "STRING_AGG"});
+      can = can &&
+            !is_among(each.kind == Expression::Kind::call ? each.text : "",
+                      {"FIRST_VALUE", "LAST_VALUE", "ANY_VALUE", "ARBITRARY", "ARRAY_AGG", "LISTAGG", "STRING_AGG"});
       return true;
     });
   };

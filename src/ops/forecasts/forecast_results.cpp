@@ -24,13 +24,17 @@ Value integer(std::int64_t value) { return Value::integer(value); }
 constexpr std::array forecast_fields{
     Field{"forecast_probability", [](const Forecast& f, std::size_t) { return real(f.probability); }},
     Field{"forecast_time", [](const Forecast& f, std::size_t) { return integer(f.waiting_time); }},
-    Field{"forecast_state", [](const Forecast& f, std::size_t states) { return Value::text(fmt::format("state_{}_of_{}", f.place + 1, states)); }},
+    Field{"forecast_state",
+          [](const Forecast& f, std::size_t states) {
+            return Value::text(fmt::format("state_{}_of_{}", f.place + 1, states));
+          }},
     Field{"forecast_context_depth", [](const Forecast& f, std::size_t) { return integer(f.context_depth); }},
     Field{"active_runs", [](const Forecast& f, std::size_t) { return integer(f.active_runs); }},
     Field{"forecast_lower", [](const Forecast& f, std::size_t) { return real(f.lower); }},
     Field{"forecast_upper", [](const Forecast& f, std::size_t) { return real(f.upper); }},
     Field{"forecast_confidence", [](const Forecast& f, std::size_t) { return real(f.confidence); }},
-    Field{"forecast_expected_time", [](const Forecast& f, std::size_t) { return Value::duration(static_cast<std::uint64_t>(f.waiting_time)); }},
+    Field{"forecast_expected_time",
+          [](const Forecast& f, std::size_t) { return Value::duration(static_cast<std::uint64_t>(f.waiting_time)); }},
 };
 
 /// Fields of a match that forecasts do not have.
@@ -44,7 +48,8 @@ data::ColumnPtr ForecastResults::build(std::size_t field) const {
   // Before the first step, behind each, and the last of these is completion.
   const std::size_t states = plan_.description->steps.size() + 1;
   data::ColumnBuilder builder;
-  for (std::size_t i = 0; i < forecasts_.size(); ++i) builder.value(i, forecast_fields[field].value(forecasts_[i], states));
+  for (std::size_t i = 0; i < forecasts_.size(); ++i)
+    builder.value(i, forecast_fields[field].value(forecasts_[i], states));
   return builder.finish(forecasts_.size());
 }
 

@@ -2,8 +2,8 @@
 
 #include <numeric>
 
-#include "data/compare.h"
 #include "data/column_builder.h"
+#include "data/compare.h"
 #include "data/sql_value.h"
 #include "data/state_size.h"
 #include "ops/rows/evaluate.h"
