@@ -7,7 +7,15 @@ import random
 from chain_later_stages import FUNCTIONS, LaterStages
 from chain_models import Row
 from chain_sql_stages import SqlStages
-from chain_stage import HAVE_UPDATES, KEEP_IDENTITY, LOOKUPS, NEED_FILES, READ_A_FILE, TYPES
+from chain_stage import (
+    HAVE_UPDATES,
+    KEEP_IDENTITY,
+    LOOKUPS,
+    NEED_FILES,
+    READ_A_FILE,
+    STATELESS,
+    TYPES,
+)
 from chain_stages import TABLE, Stages
 from chain_table_stages import TableStages
 
@@ -68,6 +76,7 @@ def make_case(seed):
         stage.name, stage.inputs, stage.d = f"S{number}", tuple(inputs), maker.d
         stage.watermark = f".watermark(out_of_order: {bound}ms)" * has_watermark
         stage.bound = bound * has_watermark
+        stage.is_behind_a_watermark = bool(stages) and stages[-1].base in STATELESS and bool(stages[-1].watermark or stages[-1].is_behind_a_watermark)
         stages.append(stage)
     types = [x for x in TYPES if x not in unused] + ["Other"] * (len(unused) == len(TYPES))
     events, step = [], 0
