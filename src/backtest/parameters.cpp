@@ -175,8 +175,13 @@ std::string with_double_quotes(std::string_view list) {
     std::size_t end = list.find_first_not_of(' ');
     if (end != std::string_view::npos && list[end] == '\'') {
       std::string value;
-      for (++end; end < list.size() && (list[end] != '\'' || list.substr(++end).starts_with('\'')); ++end)
+      for (++end; end < list.size(); ++end) {
+        if (list[end] == '\'') {
+          ++end;
+          if (!list.substr(end).starts_with('\'')) break;
+        }
         value += list[end];
+      }
       result += vpl::quoted(value);
       list.remove_prefix(end);
     }

@@ -9,7 +9,8 @@ namespace varpulis::catalog::sql_remark {
 
 /// Numbers with leading zeros are meant to be ordered as text.
 [[nodiscard]] inline bool is_quoted_number(std::string_view text) {
-  return !(text.size() > 1 && text[0] == '0' && text[1] != '.') && number_spelled_by(text).has_value();
+  const bool has_leading_zero = text.size() > 1 && text[0] == '0' && text[1] != '.';
+  return !has_leading_zero && number_spelled_by(text).has_value();
 }
 
 /// Whether an expression, by its text, has an explicit type.

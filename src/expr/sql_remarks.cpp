@@ -70,8 +70,8 @@ std::pair<bool, bool> possible_divisions(SqlData operands) {
     if (each.is_constant()) continue;
     const bool is_number = each.column().kind == data::ColumnKind::number;
     if (!is_number && each.column().kind != data::ColumnKind::dynamic) return {false, false};
-    of_integers = of_integers && !(is_number && each.column().numbers == data::Numbers::reals);
-    of_floats = of_floats || !(is_number && each.column().numbers == data::Numbers::integers);
+    of_integers = of_integers && (!is_number || each.column().numbers != data::Numbers::reals);
+    of_floats = of_floats || !is_number || each.column().numbers != data::Numbers::integers;
   }
   return {of_integers, of_floats};
 }
@@ -113,20 +113,20 @@ void watch_sql_site(SqlSite& site, const std::vector<ExpressionPtr>& operands) {
 }
 
 std::optional<catalog::Remark::Kind> sql_remark_kind(const SqlSite& site, SqlValues values, const data::Value& result) {
-  using namespace sql_watch;
   switch (site.watch) {
-    case Watch::nothing: break;
-    case Watch::order:
-      if (misordered(site, values)) return Remark::Kind::numbers_as_text;
+    case SqlSite::Watch::nothing: break;
+    case SqlSite::Watch::order:
+      if (sql_watch::misordered(site, values)) return catalog::Remark::Kind::numbers_as_text;
       break;
-    case Watch::sort_key:
-      if (is_plain_text(result) && kinds::is_quoted_number(result.as_text())) return Remark::Kind::quoted_number;
+    case SqlSite::Watch::sort_key:
+      if (sql_watch::is_plain_text(result) && catalog::sql_remark::is_quoted_number(result.as_text()))
+        return catalog::Remark::Kind::quoted_number;
       break;
-    case Watch::division: return kind_of_division(values[0], values[1]);
-    case Watch::decimal:
+    case SqlSite::Watch::division: return sql_watch::kind_of_division(values[0], values[1]);
+    case SqlSite::Watch::decimal:
       if (result.kind() == data::Kind::real && values.back().as_integer() >= 0 &&
-          is_inexact(result.as_real(), data::decimal_factor(values.back().as_integer())))
-        return Remark::Kind::inexact_decimal;
+          sql_watch::is_inexact(result.as_real(), data::decimal_factor(values.back().as_integer())))
+        return catalog::Remark::Kind::inexact_decimal;
       break;
   }
   return std::nullopt;
@@ -134,9 +134,8 @@ std::optional<catalog::Remark::Kind> sql_remark_kind(const SqlSite& site, SqlVal
 
 catalog::Remark sql_remark(const SqlSite& site, catalog::Remark::Kind kind, SqlValues values,
                            const data::Value& result) {
-  using namespace sql_watch;
   std::string subject = site.watched[0]->text(), message;
-  if (site.watch == Watch::division) {
+  if (site.watch == SqlSite::Watch::division) {
     subject.clear();
     write_operand(subject, site.watched[0], Node::tightest);
     write_operand(subject += " / ", site.watched[1], Node::tightest);
@@ -144,17 +143,18 @@ catalog::Remark sql_remark(const SqlSite& site, catalog::Remark::Kind kind, SqlV
         "`{}` is an integer division in some rows and a float division in others: 15 / 2 is 7, but "
         "15.0 / 2 is 7.5. Hint: divide by a float such as 2.0, or CAST the operands to DOUBLE or BIGINT",
         subject);
-  } else if (site.watch == Watch::decimal) {
+  } else if (site.watch == SqlSite::Watch::decimal) {
     message = fmt::format(
         "`{}` as a DECIMAL exceeds the {} digits that are exact; it is rounded to {}. Hint: use a "
         "smaller scale, or BIGINT in the smallest unit",
         subject, data::decimal_digits_max, result.as_real());
-  } else if (const auto pair = misordered(site, values)) {
+  } else if (const auto pair = sql_watch::misordered(site, values)) {
     subject = site.watched[site.watched[pair->first]->constant() == nullptr ? pair->first : pair->second]->text();
     const auto [first, second] = std::minmax({values[pair->first].as_text(), values[pair->second].as_text()});
-    message = kinds::text_order_warning(subject, fmt::format(R"("{:.40}" sorts before "{:.40}")", first, second));
+    message = catalog::sql_remark::text_order_warning(subject,
+                                                      fmt::format(R"("{:.40}" sorts before "{:.40}")", first, second));
   } else {
-    message = kinds::quoted_number_warning(subject, result.as_text());
+    message = catalog::sql_remark::quoted_number_warning(subject, result.as_text());
   }
   return {.kind = kind,
           .topic = fmt::format("SQL remark {}: {}", static_cast<int>(site.watch), subject),
@@ -162,17 +162,18 @@ catalog::Remark sql_remark(const SqlSite& site, catalog::Remark::Kind kind, SqlV
 }
 
 void suspect_sql_rows(const Scope& scope, const SqlSite& site, SqlData operands, const Datum& result) {
-  using namespace sql_watch;
   if (scope.context.suspects == nullptr || result.is_constant()) return;
   switch (site.watch) {
-    case Watch::nothing: break;
-    case Watch::order:
+    case SqlSite::Watch::nothing: break;
+    case SqlSite::Watch::order:
       for (std::size_t k = 1; k < operands.size(); ++k)
         suspect_numbers_as_text(scope, operands[site.operation.name == "between" ? 0 : k - 1], operands[k]);
       break;
-    case Watch::sort_key: suspect_sort_key(scope, result.column()); break;
-    case Watch::division: suspect_divisions(scope, operands); break;
-    case Watch::decimal: suspect_decimals(scope, result.column(), operands.back().constant().as_integer()); break;
+    case SqlSite::Watch::sort_key: sql_watch::suspect_sort_key(scope, result.column()); break;
+    case SqlSite::Watch::division: sql_watch::suspect_divisions(scope, operands); break;
+    case SqlSite::Watch::decimal:
+      sql_watch::suspect_decimals(scope, result.column(), operands.back().constant().as_integer());
+      break;
   }
 }
 

@@ -185,7 +185,9 @@ vpl::Argument duration_argument(std::string name, std::int64_t ns, SourceSpan at
 void emit_rows(vpl::StreamDeclaration& stream, const Flow& flow) {
   const SourceSpan at = stream.name.at;
   const bool deletes = flow.updates && !flow.updates->withdrawn.empty();
-  if (deletes) std::ranges::move(deletions(*flow.updates, at), std::back_inserter(stream.links));
+  if (deletes) {
+    for (auto& call : deletions(*flow.updates, at)) stream.links.emplace_back(std::move(call));
+  }
   std::vector<vpl::Argument> fields;
   if (flow.relation.needs_projection && !flow.relation.is_open) {
     for (const Column& column : flow.relation.columns)

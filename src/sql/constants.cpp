@@ -96,15 +96,16 @@ class ConstantExpansion {
   void apply_type(const std::string& type, Expression& value, std::vector<Token>& tokens) {
     using Kind = Expression::Kind;
     const bool is_integer = value.kind == Kind::number && value.text.find_first_of(".eE") == std::string::npos;
+    const bool has_type = (is_integer && is_among(type, {"INT64", "INT", "INTEGER", "BIGINT"})) ||
+                          (value.kind == Kind::string && is_among(type, {"STRING", "VARCHAR"})) ||
+                          (value.kind == Kind::boolean && is_among(type, {"BOOL", "BOOLEAN"})) ||
+                          (value.kind == Kind::interval && type == "INTERVAL");
     if (value.kind == Kind::number && is_among(type, {"FLOAT64", "FLOAT", "DOUBLE", "NUMERIC", "DECIMAL"})) {
       if (is_integer) value.text += ".0";
       if (is_integer) tokens.back().text += ".0";
     } else if (value.kind == Kind::string && is_among(type, {"DATE", "TIMESTAMP", "DATETIME"})) {
       tokens = {{.kind = Token::Kind::word, .text = type == "DATE" ? "DATE" : "TIMESTAMP"}, tokens.back()};
-    } else if (!(is_integer && is_among(type, {"INT64", "INT", "INTEGER", "BIGINT"})) &&
-               !(value.kind == Kind::string && is_among(type, {"STRING", "VARCHAR"})) &&
-               !(value.kind == Kind::boolean && is_among(type, {"BOOL", "BOOLEAN"})) &&
-               !(value.kind == Kind::interval && type == "INTERVAL")) {
+    } else if (!has_type) {
       in_.fail(code::invalid, value.at, fmt::format("this value does not have the type {}", type),
                "correct the value, or omit the type");
     }

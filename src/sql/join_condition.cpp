@@ -1,5 +1,7 @@
 #include "sql/join_condition.h"
 
+#include <ranges>
+
 #include "base/time.h"
 
 namespace varpulis::sql {
@@ -127,9 +129,9 @@ std::optional<JoinCondition::TimeBounds> JoinAnalysis::take_bounds(std::vector<E
   const auto best = std::ranges::min_element(pairs, {}, wait);
   if (best == pairs.end()) return std::nullopt;
   JoinCondition::TimeBounds bounds{*best->left, *best->right, best->low.value_or(0), best->high.value_or(0), {}};
-  for (auto i = best->conditions.rbegin(); i != best->conditions.rend(); ++i) {
-    bounds.conditions.push_back(std::move(conditions[*i]));
-    conditions.erase(conditions.begin() + static_cast<std::ptrdiff_t>(*i));
+  for (const std::size_t i : std::views::reverse(best->conditions)) {
+    bounds.conditions.push_back(std::move(conditions[i]));
+    conditions.erase(conditions.begin() + static_cast<std::ptrdiff_t>(i));
   }
   return bounds;
 }

@@ -88,6 +88,7 @@ class StreamJoin {
   void select_side(Chain& side, std::vector<Expression> conditions, Expression JoinCondition::Key::* key_of,
                    bool is_preserved) {
     std::vector<Expression> keys;
+    keys.reserve(condition_.keys.size());
     for (const JoinCondition::Key& key : condition_.keys) keys.push_back(key.*key_of);
     const std::optional<Expression> own = conjunction_of(std::move(conditions));
     if (!is_preserved) side.filter(own);

@@ -2,8 +2,6 @@
 // The SELECT list, and the ORDER BY that refers to it.
 #include <span>
 
-#include <span>
-
 #include "sql/flow.h"
 #include "sql/query_syntax.h"
 

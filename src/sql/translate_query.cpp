@@ -73,8 +73,12 @@ class QueryTranslation {
     for (const Join& join : reading.query.joins) {
       JoinedTable& table = tables.emplace_back();
       if (join.right.file || join.right.unnest) continue;
-      if (join.as_of ? !read_versions(chain, join, reading, table) : !(table.rows = read(join.right, reading, true)))
-        return false;
+      if (join.as_of) {
+        if (!read_versions(chain, join, reading, table)) return false;
+        continue;
+      }
+      table.rows = read(join.right, reading, true);
+      if (!table.rows) return false;
     }
     return tables.empty() || add_joins(chain, reading.query, std::move(tables), where);
   }

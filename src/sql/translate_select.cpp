@@ -100,6 +100,7 @@ Query after_distinct(Query& results, const Chain& chain) {
 void add_distinct(Chain& chain, SourceSpan at) {
   chain.settle("DISTINCT", at);
   std::vector<Expression> columns;
+  columns.reserve(chain.flow.relation.columns.size());
   for (const Column& column : chain.flow.relation.columns) columns.push_back(column_named(column.name, at));
   std::vector<vpl::Argument> key;
   RowResolver rows = chain.rows();

@@ -107,7 +107,8 @@ std::string QueryText::keyword_before(SourceSpan at) const {
 std::string QueryText::label(const catalog::BoundOperator& op) const {
   if (op.at.empty() || !is_sql(op.at)) return op.spec->describe();
   const std::string_view name = catalog::without_sql_prefix(op.name);
-  const std::string keyword = keyword_before(op.at), text = quote(op.at);
+  const std::string keyword = keyword_before(op.at);
+  std::string text = quote(op.at);
   if (name == "match_recognize") return "MATCH_RECOGNIZE";
   if (name == "sort") return "ORDER BY with LIMIT";
   if (name == "limit") return "LIMIT";

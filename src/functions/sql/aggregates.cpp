@@ -20,6 +20,7 @@ enum class SqlPick : std::uint8_t { min, max, first, last };
 /// `IsKeyed`: the values are arrays of the key that is compared and the result. Null and missing stay as they are.
 template <bool IsKeyed>
 const Value& picked_part(const Value& value, std::size_t index) {
+  // NOLINTNEXTLINE(bugprone-return-const-ref-from-parameter): callers pass stored values, and compare many
   return IsKeyed && value.kind() == Kind::array && value.as_array().size() == 2 ? value.as_array()[index] : value;
 }
 

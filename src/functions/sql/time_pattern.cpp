@@ -164,7 +164,8 @@ Result<TimePattern> java_or_mysql_pattern(std::string_view text) {
 }
 
 Result<TimePattern> oracle_pattern(std::string_view text, bool is_read) {
-  using namespace patterns;
+  using patterns::add_java_fields, patterns::add_literal, patterns::invalid, patterns::oracle_spellings,
+      patterns::Spelling, patterns::take_java_field, patterns::upper;
   TimePattern pattern;
   for (std::string_view rest = text; !rest.empty();) {
     if (const std::size_t end = rest.find('"', 1); rest[0] == '"' && end != std::string_view::npos) {

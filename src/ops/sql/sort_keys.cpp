@@ -10,13 +10,14 @@ namespace {
 /// A total order: by kind, then by value. NaN follows the other numbers, and all maps are equivalent.
 std::weak_ordering total_order(const data::Value& a, const data::Value& b) {
   if (const std::partial_ordering order = data::order(a, b); order != std::partial_ordering::unordered)
-    return (order > 0) <=> (order < 0);
-  if (a.is_number() && b.is_number()) return (data::order(a, a) != 0) <=> (data::order(b, b) != 0);
+    return std::is_gt(order) <=> std::is_lt(order);
+  if (a.is_number() && b.is_number()) return std::is_neq(data::order(a, a)) <=> std::is_neq(data::order(b, b));
   const auto rank = [](const data::Value& value) { return value.is_number() ? data::Kind::integer : value.kind(); };
   if (a.kind() != b.kind()) return rank(a) <=> rank(b);
   if (a.kind() != data::Kind::array) return a.is_true() <=> b.is_true();
   for (std::size_t i = 0; i < std::min(a.as_array().size(), b.as_array().size()); ++i) {
-    if (const std::weak_ordering order = total_order(a.as_array()[i], b.as_array()[i]); order != 0) return order;
+    if (const std::weak_ordering order = total_order(a.as_array()[i], b.as_array()[i]); std::is_neq(order))
+      return order;
   }
   return a.as_array().size() <=> b.as_array().size();
 }
@@ -53,8 +54,8 @@ std::weak_ordering SortKeys::order(const data::Array& a, const data::Array& b) c
   for (std::size_t k = 0; k < keys_.size(); ++k) {
     if (a[k].is_absent() != b[k].is_absent())
       return a[k].is_absent() == keys_[k].has_nulls_first ? std::weak_ordering::less : std::weak_ordering::greater;
-    const std::weak_ordering order = total_order(a[k], b[k]);
-    if (order != 0) return keys_[k].is_descending ? 0 <=> order : order;
+    const std::weak_ordering order = keys_[k].is_descending ? total_order(b[k], a[k]) : total_order(a[k], b[k]);
+    if (std::is_neq(order)) return order;
   }
   return std::weak_ordering::equivalent;
 }

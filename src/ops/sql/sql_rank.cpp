@@ -149,7 +149,7 @@ class SqlRank final : public catalog::Operator {
   [[nodiscard]] std::size_t place_among(const std::vector<RankedRow>& ranked) const {
     const auto stays_ahead = [this](const RankedRow& row) {
       const std::weak_ordering order = plan_.order.order(row.keys, candidate_);
-      return plan_.prefers_later ? order < 0 : order <= 0;
+      return plan_.prefers_later ? std::is_lt(order) : std::is_lteq(order);
     };
     if (ranked.empty() || stays_ahead(ranked.back())) return ranked.size();
     return static_cast<std::size_t>(std::partition_point(ranked.begin(), ranked.end() - 1, stays_ahead) -

@@ -26,7 +26,7 @@ struct SortedRowOrder {
 
   bool operator()(const SortedRow& a, const SortedRow& b) const {
     const std::weak_ordering order = plan->keys.order(a.keys, b.keys);
-    return order != 0 ? order < 0 : a.arrival < b.arrival;
+    return std::is_neq(order) ? std::is_lt(order) : a.arrival < b.arrival;
   }
 };
 
