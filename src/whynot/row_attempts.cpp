@@ -10,15 +10,15 @@ namespace varpulis::whynot {
 namespace {
 
 catalog::PatternObserver::End end_of_attempt(catalog::RowAttempt::End end) {
-  using End = catalog::PatternObserver::End;
+  using Observed = catalog::PatternObserver::End;
   switch (end) {
-    case catalog::RowAttempt::End::matched: return End::completed;
-    case catalog::RowAttempt::End::rejected: return End::broken;
-    case catalog::RowAttempt::End::within: return End::expired;
-    case catalog::RowAttempt::End::input_ended: return End::finished;
+    case catalog::RowAttempt::End::matched: return Observed::completed;
+    case catalog::RowAttempt::End::rejected: return Observed::broken;
+    case catalog::RowAttempt::End::within: return Observed::expired;
+    case catalog::RowAttempt::End::input_ended: return Observed::finished;
     case catalog::RowAttempt::End::abandoned: break;
   }
-  return End::evicted;
+  return Observed::evicted;
 }
 
 Reason reason_without_values(std::string text, std::string found) {
