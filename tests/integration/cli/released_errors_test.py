@@ -28,6 +28,25 @@ ERROR_STATEMENTS = {
     r"src/(connect|catalog)/": r"invalid_argument|wrong\w*\(|ParameterKind::\w+,\s*$|\.summary =\s*$",
     r"src/base/time_(zone|format)": r"Error|message",
 }
+# Released templates whose programs now compile.
+NOW_SUPPORTED = (
+    "a join of several tables",
+    "a qualified table name",
+    "aggregation without a window is not supported",
+    "define a view for each query, and combine them in VPL with `merge(A, B)`",
+    "in VPL, write `join(A, B) .on(A.id == B.id) .window(5m)`",
+    "use REGEXP_LIKE(value, pattern)",
+    "use TUMBLE, HOP or SESSION in FROM; in VPL, `.top` ranks the rows of a window",
+    "write ARRAY_JOIN(ARRAY_AGG(x), ',')",
+    "write FROM TABLE(TUMBLE(TABLE t, DESCRIPTOR(ts), INTERVAL '1' DAY)) GROUP BY window_start, window_end; VPL also has count windows: `.window(100) .aggregate(...)`",
+)
+# Released templates whose errors are unchanged, but are now assembled from other parts.
+REASSEMBLED = (
+    "a final ORDER BY requires finite input, but this query reads a connector",
+    "remove ORDER BY, or run the query on files",
+    "view `{}` is defined twice",
+    "{} without GROUP BY window_start, window_end is not supported",
+)
 
 
 def outline(template: str) -> str:
@@ -58,6 +77,7 @@ def error_templates(path: str, source: str) -> Iterator[str]:
         for call in re.findall(r"\b(error|warning)\(", code):
             is_warning = call == "warning"
         is_other = re.search(r"\.label|\.fixes", statement) or (is_warning and re.search("warning|help", statement))
+        is_other = is_other or re.fullmatch(r"[A-Z_ ]+", text)  # a list of SQL keywords
         if " " in text and not is_other and any(re.search(each, statement) for each in patterns):
             yield text
 
@@ -89,7 +109,7 @@ class Table(unittest.TestCase):
         commit = (ROOT / "tools/last_release").read_text().strip()
         if not has_commit(commit):
             self.skipTest(f"the Git history of this checkout lacks {commit}")
-        known = self.in_sources | set(map(outline, self.released))
+        known = self.in_sources | set(map(outline, [*self.released, *NOW_SUPPORTED, *REASSEMBLED]))
         with tarfile.open(fileobj=io.BytesIO(subprocess.check_output(["git", "archive", commit, "src"], cwd=ROOT))) as archive:
             templates = {text for file in archive if is_source(file.name)
                          for text in error_templates(file.name, archive.extractfile(file).read().decode())}

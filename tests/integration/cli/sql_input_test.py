@@ -153,6 +153,8 @@ class Names(Queries):
             self.assertEqual(self.query(sql, [{"id": 1}]), [{"n": None}])
             assert_names(self.messages, column, form)
             self.assertEqual(self.query(sql, [{"id": 1, column: 7}]), [{"n": 7}])
+            self.assertNotIn("missing", self.messages)
+            self.assertEqual(self.query(ORDER.replace("A.n", f'"{column}"'), [{"id": 1, column: 7}]), [{"n": 7}])
             self.assertNotIn("warning", self.messages)
         self.query(ORDER.replace("BY id", "BY rowtime"), [{"n": 1}], code=1)
         assert_names(self.messages, "`rowtime`", "$rowtime")
