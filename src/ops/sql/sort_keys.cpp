@@ -50,7 +50,7 @@ void SortKeys::read(std::span<const data::ColumnPtr> columns, std::size_t row, d
     to.push_back(column->is_absent(row) ? data::Value::null() : column->value(row));
 }
 
-std::weak_ordering SortKeys::order(const data::Array& a, const data::Array& b) const {
+std::weak_ordering SortKeys::order(std::span<const data::Value> a, std::span<const data::Value> b) const {
   for (std::size_t k = 0; k < keys_.size(); ++k) {
     if (a[k].is_absent() != b[k].is_absent())
       return a[k].is_absent() == keys_[k].has_nulls_first ? std::weak_ordering::less : std::weak_ordering::greater;

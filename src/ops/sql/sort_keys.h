@@ -16,7 +16,7 @@ class SortKeys {
   [[nodiscard]] std::vector<data::ColumnPtr> evaluate(const data::Rows& rows, catalog::OperatorContext& context) const;
   /// Replaces `to` with the keys of one row of evaluate().
   static void read(std::span<const data::ColumnPtr> columns, std::size_t row, data::Array& to);
-  [[nodiscard]] std::weak_ordering order(const data::Array& a, const data::Array& b) const;
+  [[nodiscard]] std::weak_ordering order(std::span<const data::Value> a, std::span<const data::Value> b) const;
 
   [[nodiscard]] std::vector<std::string> describe() const;
   void collect_fields(catalog::FieldUse& use) const;

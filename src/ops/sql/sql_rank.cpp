@@ -60,6 +60,9 @@ class SqlRankSpec final : public ColumnAdderSpec, public std::enable_shared_from
   RankPlan plan_;
 };
 
+/// The ids of a key's rows in the store, best first.
+using Ranked = std::vector<std::uint32_t>;
+
 class SqlRank final : public catalog::Operator {
  public:
   explicit SqlRank(std::shared_ptr<const SqlRankSpec> spec) : spec_(std::move(spec)) {}
@@ -71,7 +74,7 @@ class SqlRank final : public catalog::Operator {
     std::vector<std::uint32_t> indices, ids;
     for (std::uint32_t i = 0; i < rows.size(); ++i) {
       SortKeys::read(columns, i, candidate_);
-      std::vector<RankedRow>& ranked = ranks_[keys[i]];
+      Ranked& ranked = ranks_[keys[i]];
       const std::size_t place = place_among(ranked);
       if (place == plan_.limit) continue;
       indices.push_back(i);
@@ -92,14 +95,14 @@ class SqlRank final : public catalog::Operator {
     if (plan_.emits_updates) return;
     const std::uint32_t position = std::max<std::uint32_t>(context.epoch.positions, 1) - 1;
     ranks_.for_each([&](std::uint32_t key) {
-      const std::vector<RankedRow>& ranked = ranks_[key];
+      const Ranked& ranked = ranks_[key];
       for (std::size_t rank = 0; rank < ranked.size(); ++rank) {
-        const std::uint32_t id = dropped_.emplace_back(ranked[rank].id);
+        const std::uint32_t id = dropped_.emplace_back(ranked[rank]);
         add_result(ranked, rank, {.position = position, .list = context.next_list++, .flags = store_.flags(id)},
                    store_.time(id).ns, store_.root(id));
       }
     });
-    ranks_ = state::KeyedStore<std::vector<RankedRow>>();
+    ranks_ = state::KeyedStore<Ranked>();
     emit_results(context, out);
   }
 
@@ -108,7 +111,7 @@ class SqlRank final : public catalog::Operator {
   }
   void add_accounts(std::vector<catalog::BudgetAccount*>& to) override { to.push_back(&account_); }
   [[nodiscard]] catalog::StateUsage usage() const override {
-    const std::uint64_t per_row = sizeof(RankedRow) + plan_.order.size() * sizeof(data::Value);
+    const std::uint64_t per_row = sizeof(std::uint32_t) + plan_.order.size() * sizeof(data::Value);
     return {.keys = ranks_.size(),
             .rows = store_.size(),
             .bytes = ranks_.resident_bytes() + store_.resident_bytes() + store_.size() * per_row};
@@ -117,9 +120,9 @@ class SqlRank final : public catalog::Operator {
   void save(state::SnapshotWriter& to) const override {
     ranks_.save(to, [&](std::uint32_t key) {
       to.put(std::uint64_t{ranks_[key].size()});
-      for (const RankedRow& row : ranks_[key]) {
-        for (const data::Value& value : row.keys) to.put(value);
-        save_row(store_, row.id, to);
+      for (const std::uint32_t id : ranks_[key]) {
+        for (const data::Value& value : sort_keys_of(id)) to.put(value);
+        save_row(store_, id, to);
       }
     });
   }
@@ -131,24 +134,31 @@ class SqlRank final : public catalog::Operator {
       VARPULIS_CHECK(from.get(count));
       if (count > plan_.limit) return Error(ErrorCode::invalid_data, "corrupt snapshot: a key has too many ranks");
       for (; count > 0; --count) {
-        RankedRow& row = ranks_[key].emplace_back(RankedRow{.keys = data::Array(plan_.order.size())});
-        for (data::Value& value : row.keys) VARPULIS_CHECK(from.get(value));
-        VARPULIS_TRY(row.id, load_row(store_, from));
+        candidate_.assign(plan_.order.size(), {});
+        for (data::Value& value : candidate_) VARPULIS_CHECK(from.get(value));
+        VARPULIS_TRY(const std::uint32_t id, load_row(store_, from));
+        ranks_[key].push_back(id);
+        store_candidate(id);
       }
       return {};
     });
   }
 
  private:
-  struct RankedRow {
-    data::Array keys;
-    std::uint32_t id = 0;  // in the store
-  };
+  [[nodiscard]] std::span<const data::Value> sort_keys_of(std::size_t id) const {
+    return std::span(sort_keys_).subspan(id * plan_.order.size(), plan_.order.size());
+  }
+
+  void store_candidate(std::size_t id) {
+    const std::size_t first = id * candidate_.size();
+    sort_keys_.resize(std::max(sort_keys_.size(), first + candidate_.size()));
+    std::ranges::move(candidate_, std::span(sort_keys_).subspan(first).begin());
+  }
 
   /// Of `candidate_`.
-  [[nodiscard]] std::size_t place_among(const std::vector<RankedRow>& ranked) const {
-    const auto stays_ahead = [this](const RankedRow& row) {
-      const std::weak_ordering order = plan_.order.order(row.keys, candidate_);
+  [[nodiscard]] std::size_t place_among(const Ranked& ranked) const {
+    const auto stays_ahead = [this](std::uint32_t id) {
+      const std::weak_ordering order = plan_.order.order(sort_keys_of(id), candidate_);
       return plan_.prefers_later ? std::is_lt(order) : std::is_lteq(order);
     };
     if (ranked.empty() || stays_ahead(ranked.back())) return ranked.size();
@@ -156,18 +166,18 @@ class SqlRank final : public catalog::Operator {
                                     ranked.begin());
   }
 
-  void insert(std::vector<RankedRow>& ranked, std::size_t place, std::uint32_t id) {
-    if (ranked.size() == plan_.limit) dropped_.push_back(ranked.back().id);
+  void insert(Ranked& ranked, std::size_t place, std::uint32_t id) {
+    if (ranked.size() == plan_.limit) dropped_.push_back(ranked.back());
     else ranked.emplace_back();
-    std::swap(ranked.back().keys, candidate_);
-    ranked.back().id = id;
+    store_candidate(id);
+    ranked.back() = id;
     std::rotate(ranked.begin() + static_cast<std::ptrdiff_t>(place), ranked.end() - 1, ranked.end());
   }
 
-  void add_result(const std::vector<RankedRow>& ranked, std::size_t rank, const ResultCause& cause, std::int64_t time,
+  void add_result(const Ranked& ranked, std::size_t rank, const ResultCause& cause, std::int64_t time,
                   std::uint64_t root) {
     numbers_.integer(results_.size(), static_cast<std::int64_t>(rank + 1));
-    results_.push_back(ranked[rank].id);
+    results_.push_back(ranked[rank]);
     result_keys_.add(cause, time, root);
   }
 
@@ -185,8 +195,9 @@ class SqlRank final : public catalog::Operator {
 
   std::shared_ptr<const SqlRankSpec> spec_;
   const RankPlan& plan_ = spec_->plan();
-  state::KeyedStore<std::vector<RankedRow>> ranks_;
+  state::KeyedStore<Ranked> ranks_;
   data::KeptEvents store_;
+  data::Array sort_keys_;  // of each id in turn, so that a row needs no allocation
   catalog::BudgetAccount account_;
   BudgetWarning warning_{account_,
                          "ROW_NUMBER stores the first rows of each key regardless of the budget. Hint: use fewer keys "
