@@ -9,6 +9,7 @@
 #include "sql/table_columns.h"
 #include "sql/token_cursor.h"
 #include "sql/translate_query.h"
+#include "sql/unused_fields.h"
 #include "sql/vpl_nodes.h"
 
 namespace varpulis::sql {
@@ -68,6 +69,7 @@ class ScriptTranslation {
       return {};
     for (const Output& output : outputs_) emit(output);
     for (auto& [table, sink] : sinks_) statements_.push_back({std::move(sink.declaration), script_.tables[table].at});
+    remove_unused_fields(file_.streams);
     for (std::size_t i = 0; i < file_.streams.size(); ++i)
       statements_.push_back({std::move(file_.streams[i]), spans_[i]});
     return std::move(statements_);
