@@ -5,17 +5,12 @@
 
 namespace varpulis::catalog::sql_remark {
 
-// These continue Remark::Kind. Each operation marks only its first such row of a batch.
-inline constexpr Remark::Kind quoted_number{16};     // a sort key is a number in a string
-inline constexpr Remark::Kind inexact_decimal{17};   // a decimal has more digits than a float holds
-inline constexpr Remark::Kind integer_division{18};  // it dropped a remainder; reported only with the next kind
-inline constexpr Remark::Kind float_division{19};
-
-[[nodiscard]] inline bool is_for_first_row(Remark::Kind kind) { return kind >= quoted_number; }
+[[nodiscard]] inline bool is_for_first_row(Remark::Kind kind) { return kind >= Remark::Kind::quoted_number; }
 
 /// Numbers with leading zeros are meant to be ordered as text.
 [[nodiscard]] inline bool is_quoted_number(std::string_view text) {
-  return !(text.size() > 1 && text[0] == '0' && text[1] != '.') && number_spelled_by(text).has_value();
+  const bool has_leading_zero = text.size() > 1 && text[0] == '0' && text[1] != '.';
+  return !has_leading_zero && number_spelled_by(text).has_value();
 }
 
 /// Whether an expression, by its text, has an explicit type.

@@ -54,9 +54,9 @@ std::optional<std::pair<std::size_t, std::size_t>> misordered(const SqlSite& sit
 std::optional<Remark::Kind> kind_of_division(const Value& left, const Value& right) {
   const Value &a = data::for_calculation(left), &b = data::for_calculation(right);
   if (!a.is_number() || !b.is_number()) return std::nullopt;
-  if (a.kind() == data::Kind::real || b.kind() == data::Kind::real) return kinds::float_division;
+  if (a.kind() == data::Kind::real || b.kind() == data::Kind::real) return Remark::Kind::float_division;
   const bool has_remainder = b.as_integer() != 0 && b.as_integer() != -1 && a.as_integer() % b.as_integer() != 0;
-  return has_remainder ? std::optional(kinds::integer_division) : std::nullopt;
+  return has_remainder ? std::optional(Remark::Kind::integer_division) : std::nullopt;
 }
 
 bool is_inexact(double x, double factor) {
@@ -70,8 +70,8 @@ std::pair<bool, bool> possible_divisions(SqlData operands) {
     if (each.is_constant()) continue;
     const bool is_number = each.column().kind == data::ColumnKind::number;
     if (!is_number && each.column().kind != data::ColumnKind::dynamic) return {false, false};
-    of_integers = of_integers && !(is_number && each.column().numbers == data::Numbers::reals);
-    of_floats = of_floats || !(is_number && each.column().numbers == data::Numbers::integers);
+    of_integers = of_integers && (!is_number || each.column().numbers != data::Numbers::reals);
+    of_floats = of_floats || !is_number || each.column().numbers != data::Numbers::integers;
   }
   return {of_integers, of_floats};
 }
@@ -80,7 +80,7 @@ void suspect_divisions(const Scope& scope, SqlData operands) {
   auto [seeks_integers, seeks_floats] = possible_divisions(operands);
   for (std::size_t i = 0; i < scope.size() && (seeks_integers || seeks_floats); ++i) {
     const std::optional<Remark::Kind> kind = kind_of_division(operands[0].value(i), operands[1].value(i));
-    if (kind && std::exchange(*kind == kinds::integer_division ? seeks_integers : seeks_floats, false))
+    if (kind && std::exchange(*kind == Remark::Kind::integer_division ? seeks_integers : seeks_floats, false))
       scope.suspect(i, *kind);
   }
 }
@@ -91,7 +91,7 @@ void suspect_sort_key(const Scope& scope, const data::Column& column) {
   for (std::size_t i = 0; i < column.rows; ++i) {
     if (!is_text && !is_plain_text(column.values[i])) continue;
     if (kinds::is_quoted_number(is_text ? column.texts[i].view() : column.values[i].as_text()))
-      return scope.suspect(i, kinds::quoted_number);
+      return scope.suspect(i, Remark::Kind::quoted_number);
   }
 }
 
@@ -100,7 +100,7 @@ void suspect_decimals(const Scope& scope, const data::Column& column, std::int64
   const double factor = data::decimal_factor(scale);
   for (std::size_t i = 0; i < column.rows; ++i) {
     if (!column.is_integer(i) && is_inexact(column.as_reals()[i], factor))
-      return scope.suspect(i, kinds::inexact_decimal);
+      return scope.suspect(i, Remark::Kind::inexact_decimal);
   }
 }
 
@@ -113,20 +113,20 @@ void watch_sql_site(SqlSite& site, const std::vector<ExpressionPtr>& operands) {
 }
 
 std::optional<catalog::Remark::Kind> sql_remark_kind(const SqlSite& site, SqlValues values, const data::Value& result) {
-  using namespace sql_watch;
   switch (site.watch) {
-    case Watch::nothing: break;
-    case Watch::order:
-      if (misordered(site, values)) return Remark::Kind::numbers_as_text;
+    case SqlSite::Watch::nothing: break;
+    case SqlSite::Watch::order:
+      if (sql_watch::misordered(site, values)) return catalog::Remark::Kind::numbers_as_text;
       break;
-    case Watch::sort_key:
-      if (is_plain_text(result) && kinds::is_quoted_number(result.as_text())) return kinds::quoted_number;
+    case SqlSite::Watch::sort_key:
+      if (sql_watch::is_plain_text(result) && catalog::sql_remark::is_quoted_number(result.as_text()))
+        return catalog::Remark::Kind::quoted_number;
       break;
-    case Watch::division: return kind_of_division(values[0], values[1]);
-    case Watch::decimal:
+    case SqlSite::Watch::division: return sql_watch::kind_of_division(values[0], values[1]);
+    case SqlSite::Watch::decimal:
       if (result.kind() == data::Kind::real && values.back().as_integer() >= 0 &&
-          is_inexact(result.as_real(), data::decimal_factor(values.back().as_integer())))
-        return kinds::inexact_decimal;
+          sql_watch::is_inexact(result.as_real(), data::decimal_factor(values.back().as_integer())))
+        return catalog::Remark::Kind::inexact_decimal;
       break;
   }
   return std::nullopt;
@@ -134,9 +134,8 @@ std::optional<catalog::Remark::Kind> sql_remark_kind(const SqlSite& site, SqlVal
 
 catalog::Remark sql_remark(const SqlSite& site, catalog::Remark::Kind kind, SqlValues values,
                            const data::Value& result) {
-  using namespace sql_watch;
   std::string subject = site.watched[0]->text(), message;
-  if (site.watch == Watch::division) {
+  if (site.watch == SqlSite::Watch::division) {
     subject.clear();
     write_operand(subject, site.watched[0], Node::tightest);
     write_operand(subject += " / ", site.watched[1], Node::tightest);
@@ -144,17 +143,18 @@ catalog::Remark sql_remark(const SqlSite& site, catalog::Remark::Kind kind, SqlV
         "`{}` is an integer division in some rows and a float division in others: 15 / 2 is 7, but "
         "15.0 / 2 is 7.5. Hint: divide by a float such as 2.0, or CAST the operands to DOUBLE or BIGINT",
         subject);
-  } else if (site.watch == Watch::decimal) {
+  } else if (site.watch == SqlSite::Watch::decimal) {
     message = fmt::format(
         "`{}` as a DECIMAL exceeds the {} digits that are exact; it is rounded to {}. Hint: use a "
         "smaller scale, or BIGINT in the smallest unit",
         subject, data::decimal_digits_max, result.as_real());
-  } else if (const auto pair = misordered(site, values)) {
+  } else if (const auto pair = sql_watch::misordered(site, values)) {
     subject = site.watched[site.watched[pair->first]->constant() == nullptr ? pair->first : pair->second]->text();
     const auto [first, second] = std::minmax({values[pair->first].as_text(), values[pair->second].as_text()});
-    message = kinds::text_order_warning(subject, fmt::format(R"("{:.40}" sorts before "{:.40}")", first, second));
+    message = catalog::sql_remark::text_order_warning(subject,
+                                                      fmt::format(R"("{:.40}" sorts before "{:.40}")", first, second));
   } else {
-    message = kinds::quoted_number_warning(subject, result.as_text());
+    message = catalog::sql_remark::quoted_number_warning(subject, result.as_text());
   }
   return {.kind = kind,
           .topic = fmt::format("SQL remark {}: {}", static_cast<int>(site.watch), subject),
@@ -162,17 +162,18 @@ catalog::Remark sql_remark(const SqlSite& site, catalog::Remark::Kind kind, SqlV
 }
 
 void suspect_sql_rows(const Scope& scope, const SqlSite& site, SqlData operands, const Datum& result) {
-  using namespace sql_watch;
   if (scope.context.suspects == nullptr || result.is_constant()) return;
   switch (site.watch) {
-    case Watch::nothing: break;
-    case Watch::order:
+    case SqlSite::Watch::nothing: break;
+    case SqlSite::Watch::order:
       for (std::size_t k = 1; k < operands.size(); ++k)
         suspect_numbers_as_text(scope, operands[site.operation.name == "between" ? 0 : k - 1], operands[k]);
       break;
-    case Watch::sort_key: suspect_sort_key(scope, result.column()); break;
-    case Watch::division: suspect_divisions(scope, operands); break;
-    case Watch::decimal: suspect_decimals(scope, result.column(), operands.back().constant().as_integer()); break;
+    case SqlSite::Watch::sort_key: sql_watch::suspect_sort_key(scope, result.column()); break;
+    case SqlSite::Watch::division: sql_watch::suspect_divisions(scope, operands); break;
+    case SqlSite::Watch::decimal:
+      sql_watch::suspect_decimals(scope, result.column(), operands.back().constant().as_integer());
+      break;
   }
 }
 
