@@ -6,6 +6,7 @@
 
 #include "catalog/carried_key.h"
 #include "data/column_builder.h"
+#include "data/typed_text.h"
 #include "state/keyed_items.h"
 
 namespace varpulis::ops {
@@ -62,9 +63,9 @@ void WindowKeys::look_for_spellings(const data::Column& column) {
 
 /// 1 and "1" are two keys, which is rarely meant: a user hears of it once.
 void WindowKeys::look_for_mixture(const data::Column& column, const data::Rows& rows, OperatorContext& context) {
-  const auto see = [&](data::Kind kind, std::size_t i) {
-    const bool text = kind == data::Kind::text;
-    if (!text && kind != data::Kind::integer && kind != data::Kind::real) return;
+  const auto see = [&](const data::Value& key, std::size_t i) {
+    if (key.kind() != data::Kind::text && !key.is_number()) return;
+    const bool text = key.kind() == data::Kind::text && !data::is_wide_integer(key);
     if (std::exchange(text ? texts_ : numbers_, true)) return;
     context.effects.warn_of_both(rows, i, fmt::format("mixed keys: {}", key_->text()), text ? 1 : 0,
                                  fmt::format("the key `{}` is a number in some events and a string in others; 1 and "
@@ -79,9 +80,9 @@ void WindowKeys::look_for_mixture(const data::Column& column, const data::Rows& 
   };
   if (column.kind == data::ColumnKind::number || column.kind == data::ColumnKind::text) {
     const std::size_t i = first_present();
-    if (i < column.rows) see(column.kind == data::ColumnKind::number ? data::Kind::integer : data::Kind::text, i);
+    if (i < column.rows) see(column.value(i), i);
   } else if (column.kind == data::ColumnKind::dynamic) {
-    for (std::size_t i = 0; i < column.rows; ++i) see(column.values[i].kind(), i);
+    for (std::size_t i = 0; i < column.rows; ++i) see(column.values[i], i);
   }
 }
 

@@ -23,6 +23,12 @@ class TypedValues(TableProgram):
         self.parquet("T/b.parquet", {"timestamp": times([3, 4, 5]), "sim": sims})
         self.assertEqual(self.column("sim", "T", "--checkpoint-dir", "state", "--workers", "2", rules=rules), SIMS)
 
+    def test_a_wide_key_beside_a_small_one_is_not_reported_as_a_string(self):
+        ids = [5.0, *SIMS]
+        self.parquet("T", {"timestamp": times(range(len(ids))), "k": pa.array(map(Decimal, ids), pa.decimal128(38, 10))})
+        self.assertEqual(self.column("n", "T", rules="stream S = T .partition_by(k) .window(1h) .aggregate(n: count()) .emit(n: n)"), [1] * len(ids))
+        self.assertNotIn("different keys", self.said)
+
     def test_whole_decimals_are_exact_in_every_parquet_layout(self):
         ids = [5.0, 2.0**53 - 1, 2**53, 2**53 + 1, -2**53 - 1]
         wide = [*ids, 2**63 - 1, 2**63, -2**63, -2**63 - 1, *SIMS]
