@@ -183,8 +183,8 @@ catalog::ConnectorDescriptor kafka_connector() {
            setting("*", ParameterKind::text,
                    "Any other librdkafka option, with `_` instead of `.`: `fetch_min_bytes: 1000`.")},
       // `*` stands for options of the library, which the plugin rejects if egress is restricted.
-      .plain_texts = {"group_id", "partitioned_by", "auto_offset_reset", "key", "headers", "compression_type", "transactional_id",
-                      "security_protocol", "sasl_mechanism", "sasl_oauthbearer_client_id",
+      .plain_texts = {"group_id", "partitioned_by", "auto_offset_reset", "key", "headers", "compression_type",
+                      "transactional_id", "security_protocol", "sasl_mechanism", "sasl_oauthbearer_client_id",
                       "sasl_oauthbearer_client_secret", "sasl_oauthbearer_scope", "sasl_oauthbearer_extensions",
                       "sasl_oauthbearer_method", "region", "access_key", "secret_key", "session_token", "*"},
       .summary = "Kafka topics: events as JSON records.",

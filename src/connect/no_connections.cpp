@@ -104,9 +104,7 @@ Result<std::shared_ptr<TokenRefresher>> take_kafka_sign_in(std::span<ConnectorSe
                                                            const catalog::PermissionsPtr& /*permissions*/) {
   return no_network(settings.front().connector);
 }
-Result<std::string> reach_kafka(const ConnectorSettings& settings) {
-  return no_network(settings.connector);
-}
+Result<std::string> reach_kafka(const ConnectorSettings& settings) { return no_network(settings.connector); }
 Result<std::string> reach_kinesis(const ConnectorSettings& settings, ConnectorUse /*use*/) { return no_network(settings.connector); }
 Result<std::string> reach_s3(const ConnectorSettings& settings, ConnectorUse /*use*/) { return no_network(settings.connector); }
 Result<std::string> reach_email(const ConnectorSettings& settings, ConnectorUse /*use*/) { return no_network(settings.connector); }

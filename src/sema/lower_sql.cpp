@@ -53,7 +53,8 @@ void note_duration_columns(Analysis& analysis, const Scope& scope, std::string_v
     const auto* const inner = std::get_if<vpl::CallExpression>(&argument.value->node);
     const std::string* const callee = inner == nullptr ? nullptr : bare_name(*inner->callee);
     const bool is_parsed = callee != nullptr && sql_time_site(catalog::without_sql_prefix(*callee));
-    note_duration_field(analysis, scope, vpl::BinaryOperator::equal, is_parsed ? *inner->arguments[0].value : *argument.value);
+    note_duration_field(analysis, scope, vpl::BinaryOperator::equal,
+                        is_parsed ? *inner->arguments[0].value : *argument.value);
   }
 }
 
