@@ -71,7 +71,10 @@ TEST(diagnostics, every_code_has_a_scenario) {
   // The scenarios are VPL. sql_queries_test.py checks the messages and positions for SQL.
   for (const char* const query : {"SELECT x FROM t WHERE x > > 1", "SELECT x FROM t JOIN u ON t.k = u.k",
                                   "SELECT prise FROM (SELECT price FROM t)", "SELECT x FROM t WHERE SUM(x) > 1",
-                                  "SELECT * FROM t MATCH_RECOGNIZE (ORDER BY ts PATTERN (A{20000}) DEFINE A AS x)"}) {
+                                  "SELECT * FROM t MATCH_RECOGNIZE (ORDER BY ts PATTERN (A{20000}) DEFINE A AS x)",
+                                  "INSERT OVERWRITE u SELECT x FROM t",
+                                  "SELECT * FROM t MATCH_RECOGNIZE (ORDER BY ts PATTERN (A) DEFINE A AS CLASSIFIER)",
+                                  "CREATE TABLE t (x INT) WITH ('connector' = 'faker'); SELECT x FROM t"}) {
     Diagnostics found;
     static_cast<void>(sql::translate(query, 0, found, {}));
     for (const Diagnostic& each : found.all()) shown.insert(each.code);
