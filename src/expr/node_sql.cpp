@@ -29,7 +29,12 @@ std::shared_ptr<const ConstantSet> set_of_one_type(const Value* items) {
                                                                : nullptr;
 }
 
-class SqlNode final : public Node {
+class SqlBase : public Node {
+ public:
+  [[nodiscard]] virtual Structure as_call() const = 0;
+};
+
+class SqlNode final : public SqlBase {
  public:
   SqlNode(SqlSite site, std::vector<ExpressionPtr> operands)
       : site_(std::move(site)),
@@ -83,7 +88,7 @@ class SqlNode final : public Node {
     if (notation == Notation::postfix) (out += ' ').append(word);
   }
 
-  [[nodiscard]] Structure as_call() const {
+  [[nodiscard]] Structure as_call() const override {
     if (site_.operation.notation == Notation::invisible) return sql_structure_of(operands_[0]);
     return {.form = Structure::Form::call, .name = std::string(site_.operation.name), .operands = operands_};
   }
@@ -123,7 +128,7 @@ class SqlNode final : public Node {
   bool marks_first_row_;  // it or an operand does; see catalog/sql_remarks.h
 };
 
-class SqlResult final : public Node {
+class SqlResult final : public SqlBase {
  public:
   explicit SqlResult(ExpressionPtr value) : value_(std::move(value)) {}
 
@@ -141,7 +146,7 @@ class SqlResult final : public Node {
   void collect_fields(catalog::FieldUse& use) const override { value_->collect_fields(use); }
   int precedence() const override { return as_node(value_).precedence(); }
   void write(std::string& out) const override { as_node(value_).write(out); }
-  [[nodiscard]] const ExpressionPtr& wrapped() const { return value_; }
+  [[nodiscard]] Structure as_call() const override { return sql_structure_of(value_); }
 
  private:
   ExpressionPtr value_;
@@ -152,6 +157,11 @@ bool is_sql_leaf(const ExpressionPtr& operand) {
 }
 
 }  // namespace
+
+Structure sql_structure_of(const ExpressionPtr& expression) {
+  const auto* const node = dynamic_cast<const SqlBase*>(expression.get());
+  return node != nullptr ? node->as_call() : Structure();
+}
 
 ExpressionPtr sql_operation(const SqlOperation& operation, std::vector<ExpressionPtr> operands,
                             const catalog::FunctionDescriptor* function) {
@@ -166,13 +176,6 @@ ExpressionPtr sql_operation(const SqlOperation& operation, std::vector<Expressio
   watch_sql_site(site, operands);
   return fold(std::make_shared<SqlNode>(std::move(site), std::move(operands)),
               std::ranges::count(constants, nullptr) == 0);
-}
-
-Structure sql_structure_of(const ExpressionPtr& expression) {
-  if (const auto* const result = dynamic_cast<const SqlResult*>(expression.get()))
-    return sql_structure_of(result->wrapped());
-  const auto* const node = dynamic_cast<const SqlNode*>(expression.get());
-  return node != nullptr ? node->as_call() : Structure();
 }
 
 ExpressionPtr sql_result(ExpressionPtr value) {
