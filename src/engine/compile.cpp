@@ -168,6 +168,23 @@ void remove_fixes_of_sql(Compilation& compilation, std::size_t first) {
     std::erase_if(each.fixes, [&](const Fix& fix) -> bool { return is_sql[fix.at.file]; });
 }
 
+/// The author of a confined program does not know the directory in which its files are.
+void name_files_as_written(const std::vector<sema::NamedFile>& files, const sema::Outside& outside,
+                           Diagnostics& diagnostics) {
+  if (!outside.file || diagnostics.all().empty()) return;
+  for (const sema::NamedFile& file : files) {
+    const Result<std::string> placed = outside.file(file.path);
+    if (!placed || placed->empty()) continue;
+    for (Diagnostic& each : diagnostics.all()) {
+      for (std::string* const text : {&each.message, &each.help}) {
+        for (std::size_t at = text->find(*placed); at != std::string::npos;
+             at = text->find(*placed, at + file.path.size()))
+          text->replace(at, placed->size(), file.path);
+      }
+    }
+  }
+}
+
 }  // namespace
 
 Compilation compile(std::string name, std::string text, const catalog::Catalog& catalog, const CompileOptions& options) {
@@ -185,6 +202,7 @@ Compilation compile(std::string name, std::string text, const catalog::Catalog& 
                      .explains = options.explains,
                      .notes = options.notes},
                     compilation.diagnostics);
+  name_files_as_written(program.files, options.outside, compilation.diagnostics);
   if (!compilation.diagnostics.has_errors()) {
     sema::check_outputs(compilation.program, catalog, compilation.diagnostics);
     const plan::PlanOptions planning{.fast_paths = options.fast_paths, .explains = options.explains};

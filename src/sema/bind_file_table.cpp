@@ -56,7 +56,8 @@ void read_file_table(Analysis& analysis, const TableSymbol& symbol, const vpl::F
   if (!file) {
     const std::string message =
         with_default_hint(file.error().message(),
-                          "use a readable file that has the key column; its path is relative to the working directory");
+                          "use a readable file that has the key column; its path is relative to the working directory. "
+                          "On a server, upload it with the program");
     const std::string fault = without_hint(message);
     analysis
         .error("E241", node.source.at,

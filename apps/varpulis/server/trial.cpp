@@ -5,6 +5,7 @@
 #include "apps/varpulis/server/trials/trial_kinds.h"
 #include "os/sandbox.h"
 #include "server/body.h"
+#include "server/uploaded_files.h"
 
 namespace varpulis::app {
 namespace {
@@ -25,7 +26,11 @@ Result<TrialAnswer> answer_trial(const Session& session) {
   VARPULIS_TRY(const std::string files, head.text("files"));
   const Result<std::string> given = kind == "verify" ? head.text("running") : body.text("source");
   VARPULIS_TRY(const std::string source, kind == "infer" ? Result<std::string>(std::string()) : given);
-  const Trial trial{.catalog = session.catalog, .head = head, .body = body, .source = source, .files = files};
+  const bool takes_files = kind != "infer" && kind != "verify" && kind != "playground";
+  VARPULIS_TRY(const std::string uploads,
+               takes_files ? server::with_requested_files(source, body) : Result<std::string>(std::string()));
+  const Trial trial{
+      .catalog = session.catalog, .head = head, .body = body, .source = source, .files = files, .uploads = uploads};
   if (kind == "infer") return try_inference(trial);
   if (kind == "run") return try_run(trial);
   if (kind == "whynot") return try_whynot(trial);

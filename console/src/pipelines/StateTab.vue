@@ -13,6 +13,7 @@ import Empty from '@/frame/components/Empty.vue';
 import Fields from '@/frame/components/Fields.vue';
 import Moment from '@/frame/components/Moment.vue';
 import Panel from '@/frame/components/Panel.vue';
+import Words from '@/frame/components/Words.vue';
 import { t } from '@/frame/texts';
 import FilesPanel from './FilesPanel.vue';
 import { runs } from './runs';
@@ -98,6 +99,7 @@ const columns = computed((): Column<Entry>[] => [
     <Empty v-if="!runs(program)" :text="t('pipelines.entries.doesNotRun')" />
     <template v-else-if="state.data">
       <p class="muted px-4 pb-3" role="status">{{ t('pipelines.entries.total', { count: total }) }}</p>
+      <p v-if="key && !total" class="px-4 pb-4"><Words :text="t('pipelines.entries.noSuchKey', { key })" /></p>
       <DataTable
         v-if="entries.length"
         name="state"
@@ -108,7 +110,9 @@ const columns = computed((): Column<Entry>[] => [
         <template #stream="{ row }">{{ row.stream }}</template>
         <template #kind="{ row }">{{ t(`pipelines.entries.kinds.${row.kind}`) }}</template>
         <template #key="{ row }">
-          <code v-if="row.key !== null">{{ textOf(row.key) }}</code>
+          <router-link v-if="row.key !== null" :to="{ query: { key: textOf(row.key) } }"
+            ><code>{{ textOf(row.key) }}</code></router-link
+          >
         </template>
         <template #deadline="{ row }"><Moment v-if="row.deadline" :time="row.deadline" precise /></template>
         <template #content="{ row }">

@@ -6,6 +6,7 @@ import FormDialog from '@/controls/FormDialog.vue';
 import { notify } from '@/frame/dialogs';
 import { formatBytes } from '@/frame/numbers';
 import { t } from '@/frame/texts';
+import { base64Of } from '@/rules/files/table-files';
 
 const props = defineProps<{ program: Shape<'ProgramOverview'>; initialPath: string; bytesMax: number }>();
 const path = ref(props.initialPath);
@@ -18,15 +19,13 @@ const asked = computed(() =>
   }),
 );
 
-function read(event: Event): void {
+async function read(event: Event): Promise<void> {
   base64.value = undefined;
   const file = (event.target as HTMLInputElement).files?.[0];
   isTooLarge.value = (file?.size ?? 0) > props.bytesMax;
   if (!file || isTooLarge.value) return;
   path.value ||= file.name;
-  const reader = new FileReader();
-  reader.onload = () => (base64.value = String(reader.result).split(',').at(-1));
-  reader.readAsDataURL(file);
+  base64.value = await base64Of(file);
 }
 </script>
 

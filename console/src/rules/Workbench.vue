@@ -13,8 +13,10 @@ import { confirm } from '@/frame/dialogs';
 import { useSession } from '@/frame/session';
 import { t } from '@/frame/texts';
 import { deployPipeline, deployVersion } from './deployment';
-import { draftOf, keepDraft, newPipeline } from './drafts';
+import { draftOf, filesOf, keepDraft, keepFiles, newPipeline } from './drafts';
 import ProgramPanel from './editor/ProgramPanel.vue';
+import DraftFiles from './files/DraftFiles.vue';
+import { isNamedIn } from './files/table-files';
 import type { Version } from './pipelines';
 import ComparisonPanel from './trying/ComparisonPanel.vue';
 import ResultsPanel from './trying/ResultsPanel.vue';
@@ -31,7 +33,6 @@ const session = useSession();
 const router = useRouter();
 
 const id = props.pipeline?.id ?? newPipeline;
-provideUploads(() => ({ pipeline: props.pipeline?.id }));
 const draft = reactive({ name: '', tests: [] as string[], ...draftOf(id) });
 const isKept = ref(true);
 watch(draft, () => (isKept.value = keepDraft(id, draft)), { flush: 'sync' });
@@ -53,6 +54,14 @@ const source = computed({
 // The draft stays in the editor until the version that was made of it has come back.
 watch(original, (text) => text === draft.source && (source.value = text));
 
+const files = shallowRef(filesOf(id));
+const areFilesKept = ref(true);
+watch(files, () => (areFilesKept.value = keepFiles(id, files.value)), { flush: 'sync', immediate: true });
+const usedFiles = computed(() => files.value.filter(({ path }) => isNamedIn(source.value, path)));
+provideUploads(() => ({ pipeline: props.pipeline?.id, files: usedFiles.value }));
+const filesPanel = ref<InstanceType<typeof DraftFiles>>();
+const isChanged = computed(() => draft.source !== undefined || usedFiles.value.length > 0);
+
 const tabs = props.pipeline ? ['results', 'tests', 'plan'] : ['results', 'tests'];
 const tab = useQuery('tab', 'results');
 const sample = shallowRef<Sample>();
@@ -65,21 +74,28 @@ const trouble = shallowRef<ApiError>();
 async function deploy(): Promise<void> {
   trouble.value = undefined;
   if (props.pipeline) {
-    const known = { begunFrom: draft.begunFrom, running: original.value, sample: sample.value };
-    if (await deployVersion(props.pipeline, source.value, known)) emit('deployed');
-    return;
+    const known = { begunFrom: draft.begunFrom, running: original.value, sample: sample.value, files: usedFiles.value };
+    if (!(await deployVersion(props.pipeline, source.value, known))) return;
+    files.value = files.value.filter((file) => !known.files.includes(file));
+    void filesPanel.value?.reload();
+    return emit('deployed');
   }
   isNameMissing.value = !draft.name.trim();
-  const deployed = isNameMissing.value ? undefined : await deployPipeline(draft.name.trim(), source.value);
+  const deployed = isNameMissing.value
+    ? undefined
+    : await deployPipeline(draft.name.trim(), source.value, undefined, usedFiles.value);
   if (!deployed) return;
   keepDraft(deployed, { tests: draft.tests });
   keepDraft(newPipeline, {});
+  keepFiles(newPipeline, []);
   await router.push(`/rules/${deployed}`);
 }
 
 async function discard(): Promise<void> {
   const [title, text, action] = ['title', 'text', 'action'].map((part) => t(`rules.draft.discard.${part}`));
-  if (await confirm({ title, text, action, danger: true })) source.value = original.value;
+  if (!(await confirm({ title, text, action, danger: true }))) return;
+  source.value = original.value;
+  files.value = [];
 }
 
 const hasFiles = (event: DragEvent) => event.dataTransfer?.types.includes('Files');
@@ -101,10 +117,10 @@ function drop(event: DragEvent): void {
   >
     <template v-if="running" #lead>
       {{ t('rules.editor.runs', { version: running.version }) }}
-      <Badge v-if="draft.source !== undefined" tone="warning">{{ t('rules.draft.badge') }}</Badge>
+      <Badge v-if="isChanged" tone="warning">{{ t('rules.draft.badge') }}</Badge>
     </template>
     <template #actions>
-      <v-btn v-if="draft.source !== undefined" variant="text" @click="discard">
+      <v-btn v-if="isChanged" variant="text" @click="discard">
         {{ t('rules.draft.discard.action') }}
       </v-btn>
       <v-btn v-if="pipeline" variant="tonal" :prepend-icon="mdiHistory" :to="`/rules/${id}/versions`">
@@ -118,7 +134,7 @@ function drop(event: DragEvent): void {
         width="220"
       />
       <v-btn
-        v-if="mayDeploy && (!pipeline || draft.source !== undefined)"
+        v-if="mayDeploy && (!pipeline || isChanged)"
         color="primary"
         :prepend-icon="mdiRocketLaunchOutline"
         @click="deploy().catch((thrown) => (trouble = asApiError(thrown)))"
@@ -128,13 +144,17 @@ function drop(event: DragEvent): void {
     </template>
     <Trouble v-if="trouble" :error="trouble" />
     <v-alert v-if="!isKept" type="warning" :text="t('rules.draft.notKept')" />
+    <v-alert v-if="!areFilesKept" type="warning" :text="t('rules.files.notKept')" />
     <v-alert
       v-if="running && draft.begunFrom && draft.begunFrom !== running.version"
       type="warning"
       :text="t('rules.draft.overtaken', { begun: draft.begunFrom, version: running.version })"
     />
     <div class="bench">
-      <ProgramPanel v-model="source" />
+      <div class="stack">
+        <ProgramPanel v-model="source" />
+        <DraftFiles ref="filesPanel" v-model="files" :source="source" :pipeline="pipeline?.id" />
+      </div>
       <div class="stack">
         <SamplePanel ref="samplePanel" :own="pipeline?.id" @taken="sample = $event" />
         <v-tabs v-model="tab" density="compact">
@@ -146,7 +166,7 @@ function drop(event: DragEvent): void {
             <Differences v-if="source !== running.source" :earlier="running.source" :later="source" />
           </PlanPanel>
           <ComparisonPanel
-            v-if="sample && source !== running.source"
+            v-if="sample && isChanged"
             :title="t('rules.comparison.title')"
             :earlier="running.source"
             :source="source"

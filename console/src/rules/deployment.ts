@@ -3,13 +3,18 @@ import { api, asApiError, request, send } from '@/api/client';
 import type { Shape } from '@/api/types';
 import { confirmAndSend, notify } from '@/frame/dialogs';
 import { t } from '@/frame/texts';
+import type { TableFile } from './files/table-files';
 import { comparisonInWords, comparisonOf } from './trying/comparison';
 import type { Sample } from './trying/sample';
+import type { Uploads } from './trying/uploads';
 
 type Report = { changes: Shape<'StreamChange'>[]; state_lost: string[]; uncertainty?: string | null };
 
 const uncertaintyInWords = ({ uncertainty }: Report) =>
   uncertainty ? [t('rules.plan.uncertain', { cause: uncertainty })] : [];
+
+const filesInWords = (files: TableFile[]) =>
+  files.length ? [t('rules.files.uploads', { paths: files.map(({ path }) => `\`${path}\``).join(', ') })] : [];
 
 const losesState = (report: Report) => report.state_lost.length > 0 || Boolean(report.uncertainty);
 
@@ -38,20 +43,25 @@ function notifyOfChange(done: string, report: Report, { status }: Shape<'Pipelin
 }
 
 /** What the text would have done to the alerts of the sample. One that cannot be tried may still be deployed. */
-async function alertsInWords(pipeline: string, running: string, source: string, sample?: Sample): Promise<string> {
+async function alertsInWords(uploads: Uploads, running: string, source: string, sample?: Sample): Promise<string> {
   if (!sample) return t('rules.comparison.noSample');
-  return send(comparisonOf(running, source, sample, { pipeline }, 0)).then(
+  return send(comparisonOf(running, source, sample, uploads, 0)).then(
     (compared) => `${t('rules.comparison.ofSample', { count: compared.events })} ${comparisonInWords(compared)}`,
     (thrown) => t('rules.comparison.failed', { cause: asApiError(thrown).message }),
   );
 }
 
 /** The id of the new pipeline, if the author agrees. `backfill` describes history that the caller then has to send. */
-export async function deployPipeline(name: string, source: string, backfill?: string): Promise<string | undefined> {
-  const body = { name, source, backfill: backfill ? true : undefined };
+export async function deployPipeline(
+  name: string,
+  source: string,
+  backfill?: string,
+  files: TableFile[] = [],
+): Promise<string | undefined> {
+  const body = { name, source, backfill: backfill ? true : undefined, files: files.length ? files : undefined };
   const deployed = await confirmAndSend(request('post', '/api/v1/pipelines', { body }), {
     title: t('rules.deploy.newTitle', { name }),
-    text: backfill ?? t('rules.deploy.newText'),
+    text: [backfill ?? t('rules.deploy.newText'), ...filesInWords(files)].join('\n'),
     action: t('rules.deploy.action'),
   });
   if (deployed) notify(t('rules.deploy.done', { name }));
@@ -62,18 +72,24 @@ export async function deployPipeline(name: string, source: string, backfill?: st
 export async function deployVersion(
   pipeline: Shape<'Pipeline'>,
   source: string,
-  { begunFrom, running, sample }: { begunFrom?: number; running: string; sample?: Sample },
+  { begunFrom, running, sample, files }: { begunFrom?: number; running: string; sample?: Sample; files: TableFile[] },
 ) {
   const { id, name } = pipeline;
-  const parts = { path: { id }, body: { source } };
+  const parts = { path: { id }, body: { source, files: files.length ? files : undefined } };
   const planned = await api.post('/api/v1/pipelines/{id}/plan', parts);
   const version = planned.from_version;
-  const alerts = await alertsInWords(id, running, source, sample);
+  const alerts = await alertsInWords({ pipeline: id, files }, running, source, sample);
   const overtaken =
     begunFrom && begunFrom !== version ? [t('rules.draft.overtaken', { begun: begunFrom, version })] : [];
   const done = await confirmAndSend(request('post', '/api/v1/pipelines/{id}/reload', parts), {
     title: t('rules.deploy.versionTitle', { name, version: version + 1 }),
-    text: [...overtaken, t('rules.deploy.versionText', { version }), ...stateInWords(planned), alerts].join('\n'),
+    text: [
+      ...overtaken,
+      t('rules.deploy.versionText', { version }),
+      ...filesInWords(files),
+      ...stateInWords(planned),
+      alerts,
+    ].join('\n'),
     action: t('rules.deploy.action'),
     danger: losesState(planned) || overtaken.length > 0,
   });

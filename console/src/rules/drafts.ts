@@ -1,6 +1,7 @@
 // What an author has written and not deployed. It stays with the tab, by tenant, so that whoever signs in there next
 // sees only their own.
 import { useSession } from '@/frame/session';
+import type { TableFile } from './files/table-files';
 
 export const newPipeline = 'new';
 
@@ -25,6 +26,28 @@ export function keepDraft(pipeline: string, draft: Draft): boolean {
     sessionStorage.setItem(placeOf(pipeline), JSON.stringify(draft));
     return true;
   } catch {
+    return false;
+  }
+}
+
+/** Files can be larger than the browser's storage, and then last until the page is reloaded. */
+const filesInMemory = new Map<string, TableFile[]>();
+
+export function filesOf(pipeline: string): TableFile[] {
+  const place = `${placeOf(pipeline)} files`;
+  return filesInMemory.get(place) ?? JSON.parse(sessionStorage.getItem(place) ?? '[]');
+}
+
+/** The table files of a draft. False: they will not survive a reload. */
+export function keepFiles(pipeline: string, files: TableFile[]): boolean {
+  const place = `${placeOf(pipeline)} files`;
+  sessionStorage.removeItem(place);
+  filesInMemory.delete(place);
+  try {
+    if (files.length) sessionStorage.setItem(place, JSON.stringify(files));
+    return true;
+  } catch {
+    filesInMemory.set(place, files);
     return false;
   }
 }

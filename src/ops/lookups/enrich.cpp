@@ -361,7 +361,7 @@ bool check_source(const BoundCall& call, EnrichPlan& plan, Diagnostics& diagnost
                  fmt::format("cannot use the lookup table `{}`: {}", name, without_hint(tried.error().message())))
           .help =
           "use a readable CSV or JSON Lines file that has the key column; its path is relative to the working "
-          "directory";
+          "directory. On a server, upload it with the program";
     } else {
       const std::string message = with_default_hint(tried.error().message(), support.package),
                         fault = without_hint(message);

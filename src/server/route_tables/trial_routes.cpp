@@ -30,11 +30,13 @@ constexpr Route trial_table[] = {
                 "response lists the first `limit` "
                 "results and alerts (default: 1,000) and 100 bad records; `truncated` indicates more results or "
                 "alerts. `error` explains why a "
-                "valid program could not run, for example because it uses `.enrich`. In all sandbox routes, "
+                "valid program could not run, for example because `.enrich` asks a database. In all sandbox routes, "
                 "`events` can be a binary file as a data URL: `data:application/octet-stream;base64,...`."
-                " The program reads the files that were uploaded with `pipeline`, in its `version`.",
+                " The program reads the `files` of the request, and those that were uploaded with `pipeline`, in its "
+                "`version`.",
      .query = "{pipeline?: text, version?: count}",
      .takes = R"({source: text, events?: text, format?: "jsonl" | "csv" | "evt", event_type?: text, )"
+              "files?: [{path: text, content?: text, base64?: text}], "
               "limit?: count(10000)}",
      .gives = "{ok: bool, diagnostics: [Diagnostic], error?: text, events: int, results: [OutputEvent], "
               "result_count: int, alerts: [Alert], alert_count: int, streams: [{name: text, rows_in: int, "
@@ -51,7 +53,7 @@ constexpr Route trial_table[] = {
                 "correspond to the options of `varpulis whynot`, and `text` is that command's output.",
      .query = "{pipeline?: text, version?: count}",
      .takes = R"({source: text, events: text, format?: "jsonl" | "csv" | "evt", event_type?: text, rule: text, )"
-              "where?: text, around?: text, span?: text}",
+              "where?: text, around?: text, span?: text, files?: [{path: text, content?: text, base64?: text}]}",
      .gives = "{matched: bool, answer: WhyNot, text: text}",
      .handle = &run_tenant_trial},
     {.method = "POST",
@@ -60,10 +62,10 @@ constexpr Route trial_table[] = {
      .body_bytes_max = Route::large_body,
      .summary = "Compare `source` with `old_source` on the given events, as `varpulis compare --order time` does. The "
                 "response lists gained, lost "
-                "and changed results and alerts, up to `limit` of each (default: 100).",
+                "and changed results and alerts, up to `limit` of each (default: 100). Only `source` reads `files`.",
      .query = "{pipeline?: text, version?: count}",
      .takes = R"({old_source: text, source: text, events: text, format?: "jsonl" | "csv" | "evt", )"
-              "event_type?: text, limit?: count(1000)}",
+              "event_type?: text, limit?: count(1000), files?: [{path: text, content?: text, base64?: text}]}",
      .gives = "{gained: [DifferingAlert], lost: [DifferingAlert], changed: [DifferingAlert], events: int, "
               "same_count: int, gained_count: int, lost_count: int, changed_count: int, notes: [text]}",
      .handle = &run_tenant_trial},
@@ -76,7 +78,8 @@ constexpr Route trial_table[] = {
                 "(`earlier`); `later` is the test set, and `as_written` is the baseline.",
      .query = "{pipeline?: text, version?: count}",
      .takes = R"({source: text, events: text, format?: "jsonl" | "csv" | "evt", event_type?: text, )"
-              "incidents: text, vary?: [text], rules?: [text], split?: text}",
+              "incidents: text, vary?: [text], rules?: [text], split?: text, "
+              "files?: [{path: text, content?: text, base64?: text}]}",
      .gives = "{chosen_on: text, reported_on: text, earlier: BacktestPeriod, later: BacktestPeriod, "
               "chosen?: BacktestCombination, as_written: BacktestCombination, combinations: [BacktestCombination], "
               "notes: [text]}",
@@ -89,7 +92,7 @@ constexpr Route trial_table[] = {
                 "omitted. If the output differs, "
                 "`rewritten` is the scenario updated to expect the actual output.",
      .query = "{pipeline?: text, version?: count}",
-     .takes = "{source: text, scenario: text}",
+     .takes = "{source: text, scenario: text, files?: [{path: text, content?: text, base64?: text}]}",
      .gives = "{passed: bool, title: text, explanation: text, rewritten?: text}",
      .handle = &run_tenant_trial},
     {.method = "POST",
@@ -97,7 +100,7 @@ constexpr Route trial_table[] = {
      .body_bytes_max = Route::large_body,
      .summary = "Preview how reloading the pipeline with this program would affect the state of each stream. Nothing "
                 "is changed.",
-     .takes = "{source: text}",
+     .takes = "{source: text, files?: [{path: text, content?: text, base64?: text}]}",
      .gives = "{from_version: int, changes: [StreamChange], state_lost: [text], uncertainty?: text}",
      .handle = &with<program_of, plan_version>},
     {.method = "POST",

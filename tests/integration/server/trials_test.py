@@ -139,7 +139,8 @@ class Runs(Served):
         table = self.path("table.csv", "v,name\n1,kestrel\n")
         for source in (f'import "{program}"\n', f'connector Names = file(path: "{table}")\nstream S = T .enrich(Names, key: v, fields: [name])\n'):
             # The server alone says which folder is the tenant's.
-            done = self.ask("/sandbox/run", source=source, events="T {v: 1}", files=self.folder.name)
+            self.ask("/sandbox/run", 400, source=source, events="T {v: 1}", files=self.folder.name)
+            done = self.ask("/sandbox/run", source=source, events="T {v: 1}")
             self.assertEqual((done["ok"], done["diagnostics"][0]["severity"]), (False, "error"))
             self.assertNotIn("kestrel", json.dumps(done).lower())
         done = self.ask("/sandbox/test", source="stream S = T .emit(v: v)", scenario=f"--- input file={events}\n--- expect\n")

@@ -215,6 +215,42 @@ class Replacement(Program):
                 run_in_sandbox("backtest", version, events=events, incidents="start,end\n1970-01-01,1970-01-01\n")
         self.assertEqual(Tenant(api, "Other").call("POST", f"/sandbox/run?pipeline={program}", {"source": TABLE}).status, 404)
 
+    def test_the_sandbox_reads_the_files_of_the_request(self) -> None:
+        api = TableServer(self)
+        api.deploy_with(TABLE, {"limits.csv": limits(100)})
+        program = api.call("GET", "/api/v1/pipelines/rules").json["id"]
+        events = "".join(f'@{at}s Payment {{id: 1, customer: "ada", amount: 50}}\n@{at}s Query {{domain: "bad.example"}}\n' for at in (0, 9))
+
+        def post(path: str, **body: object) -> Row:
+            answer = api.call("POST", f"/api/v1/{path}", body)
+            self.assertEqual(answer.status, 200, answer)
+            return dict(answer.json)
+
+        for source, rule, files in ((TABLE, "Over", {"limits.csv": limits(10)}), (LOOKUP, "Hit", {"blocked.csv": BLOCKED})):
+            given = {"source": source, "files": file_list(files)}
+            for scope in ("", f"?pipeline={program}"):
+                with self.subTest(rule + scope):
+                    self.assertEqual(post(f"sandbox/run{scope}", events=events, **given)["result_count"], 2)
+                    self.assertTrue(post(f"sandbox/whynot{scope}", events=events, rule=rule, **given)["matched"])
+                    self.assertFalse(post(f"sandbox/test{scope}", scenario=f"--- input\n{events}--- expect\n", **given)["passed"])
+                    post(f"sandbox/backtest{scope}", events=events, incidents="start,end\n1970-01-01,1970-01-01\n", **given)
+            with self.subTest(f"{rule} replaces the pipeline"):
+                self.assertEqual(post(f"sandbox/compare?pipeline={program}", events=events, old_source=TABLE, **given)["gained_count"], 2)
+                self.assertEqual(post(f"pipelines/{program}/plan", **given)["from_version"], 1)
+        self.assertEqual(api.file_sizes(), {"limits.csv": len(limits(100))})
+        refused = api.call("POST", "/api/v1/sandbox/run", {"source": TABLE, "files": file_list({"other.csv": ""})})
+        self.assertEqual(refused.status, 400)
+        assert_names(refused.json["error"], "other.csv")
+
+    def test_a_missing_file_is_named_as_the_program_writes_it(self) -> None:
+        api = TableServer(self, "kept")
+        for source, name in ((TABLE, "limits.csv"), (LOOKUP, "blocked.csv")):
+            for path, body in (("sandbox/run", {"source": source}), ("pipelines", {"name": "rules", "source": source})):
+                with self.subTest(f"{name} in {path}"):
+                    answer = json.dumps(api.call("POST", f"/api/v1/{path}", body).json)
+                    assert_names(answer, "E241", name, "upload it")
+                    self.assertNotIn("kept", answer)
+
     def test_the_source_is_shown_without_files(self) -> None:
         api = self.deployed()
         api.replace_files({"limits.csv": limits(10)})

@@ -10,10 +10,18 @@
 #include "vpl/render_text.h"
 
 namespace varpulis::app {
+namespace {
+
+bool has_remote_lookups(const plan::Plan& plan) {
+  return std::ranges::any_of(plan.lookups, [](const auto& each) { return each->settings.type != "file"; });
+}
+
+}  // namespace
 
 sema::Outside Trial::outside() const {
   const Result<std::string> running = head.text("running");
-  return engine::with_attached_files(server::outside_of_trial(files), running ? *running : std::string());
+  return engine::with_attached_files(
+      engine::with_attached_files(server::outside_of_trial(files), running ? *running : std::string()), uploads);
 }
 
 engine::Compilation Trial::compile(const std::string& text, sema::Purpose purpose, bool input_ends) const {
@@ -26,7 +34,7 @@ engine::Compilation Trial::compile_to_run() const {
   engine::Compilation compilation = compile(source, sema::Purpose::simulate);
   if (compilation.plan) return compilation;
   engine::Compilation checked = compile(source, sema::Purpose::check);
-  if (checked.plan && !checked.plan->lookups.empty()) return checked;
+  if (checked.plan && has_remote_lookups(*checked.plan)) return checked;
   return compilation;
 }
 
@@ -63,10 +71,10 @@ TrialAnswer mistakes_of(const engine::Compilation& compilation) {
 }
 
 Result<void> check_triable(const plan::Plan& plan) {
-  if (plan.lookups.empty()) return {};
+  if (!has_remote_lookups(plan)) return {};
   return Error(ErrorCode::permission_denied,
-               "`.enrich` requires a connector, and connectors are not available in the sandbox. Hint: remove "
-               "`.enrich`, or deploy the program");
+               "`.enrich` requires a connector, and connectors are not available in the sandbox. Hint: look "
+               "the keys up in an uploaded file, or deploy the program");
 }
 
 Result<std::string> refuse_file(const std::string& /*path*/) {

@@ -20,13 +20,14 @@ struct Trial {
   const server::Body& head;  // what the server says
   const server::Body& body;  // what the client says
   const std::string& source;
-  const std::string& files;  // the folder of the tenant; empty: there is none
+  const std::string& files;       // the folder of the tenant; empty: there is none
+  std::string_view uploads = {};  // a text to which the files of the request are attached
 
-  /// The files of the tenant, and those uploaded with the pipeline that the request is about.
+  /// The files of the request, then those uploaded with the pipeline that it is about, then those of the tenant.
   [[nodiscard]] sema::Outside outside() const;
   [[nodiscard]] engine::Compilation compile(const std::string& text, sema::Purpose purpose,
                                             bool input_ends = true) const;
-  /// `source`, for check_triable(): of a program with lookups it is not told what those lack in this process.
+  /// `source`, for check_triable(): of a program with remote lookups it is not told what those lack in this process.
   [[nodiscard]] engine::Compilation compile_to_run() const;
   /// Empty: the client has not said it.
   [[nodiscard]] std::string given(std::string_view name) const;

@@ -13,12 +13,12 @@ import RunSummary from './RunSummary.vue';
 import type { Sample } from './sample';
 import StoppedRows from './StoppedRows.vue';
 import { useTrial, withoutBulk } from './trial';
-import { useUploads } from './uploads';
+import { useUploads, withUploads } from './uploads';
 
 const props = defineProps<{ source: string; sample?: Sample }>();
 const uploads = useUploads();
 const run = useTrial(() =>
-  request('post', '/api/v1/sandbox/run', { query: uploads(), body: { source: props.source, ...props.sample } }),
+  request('post', '/api/v1/sandbox/run', withUploads(uploads(), { source: props.source, ...props.sample })),
 );
 const outputs = computed(() => (run.data ? outputsOf(run.data) : []));
 const columns = computed(() => [

@@ -9,7 +9,7 @@ import { formatNumber } from '@/frame/numbers';
 import { t } from '@/frame/texts';
 import type { Sample } from './sample';
 import type { Run } from './trial';
-import { useUploads } from './uploads';
+import { useUploads, withUploads } from './uploads';
 
 const props = defineProps<{ run: Run; source: string; sample: Sample }>();
 const uploads = useUploads();
@@ -37,10 +37,11 @@ const share = (rows: number) => `${Math.min((100 * rows) / props.run.events, 100
 const isExplained = ref(props.run.events <= 5000);
 const why = useAnswer(() =>
   stop.value && isExplained.value
-    ? request('post', '/api/v1/sandbox/whynot', {
-        query: uploads(),
-        body: { source: props.source, ...props.sample, rule: stop.value.stream },
-      })
+    ? request(
+        'post',
+        '/api/v1/sandbox/whynot',
+        withUploads(uploads(), { source: props.source, ...props.sample, rule: stop.value.stream }),
+      )
     : null,
 );
 </script>

@@ -7,7 +7,7 @@ import Trouble from '@/frame/components/Trouble.vue';
 import { t } from '@/frame/texts';
 import { scenarioFile } from './scenarios';
 import { useTrial } from './trial';
-import { useUploads } from './uploads';
+import { useUploads, withUploads } from './uploads';
 
 const props = defineProps<{ source: string }>();
 const uploads = useUploads();
@@ -15,10 +15,7 @@ const scenario = defineModel<string>({ required: true });
 defineEmits<{ remove: [] }>();
 
 const test = useTrial(() =>
-  request('post', '/api/v1/sandbox/test', {
-    query: uploads(),
-    body: { source: props.source, scenario: scenario.value },
-  }),
+  request('post', '/api/v1/sandbox/test', withUploads(uploads(), { source: props.source, scenario: scenario.value })),
 );
 const verdict = computed(() => (test.loading ? 'running' : test.data?.passed ? 'passed' : 'failed'));
 const tones = { running: 'secondary', passed: 'success', failed: 'error' } as const;

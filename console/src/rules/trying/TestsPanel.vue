@@ -11,7 +11,7 @@ import { t } from '@/frame/texts';
 import { isTable, linesOf, type Sample } from './sample';
 import { emptyScenario, inputLinesMax, scenarioOf, testsMax } from './scenarios';
 import TestCard from './TestCard.vue';
-import { useUploads } from './uploads';
+import { useUploads, withUploads } from './uploads';
 
 const props = defineProps<{ source: string; sample?: Sample }>();
 const uploads = useUploads();
@@ -46,7 +46,7 @@ async function remove(index: number): Promise<void> {
 }
 
 const requestOf = (scenario: string) =>
-  request('post', '/api/v1/sandbox/test', { query: uploads(), body: { source: props.source, scenario } });
+  request('post', '/api/v1/sandbox/test', withUploads(uploads(), { source: props.source, scenario }));
 </script>
 
 <template>

@@ -4,12 +4,12 @@ import type { Answer } from '@/api/types';
 import { formatNumber } from '@/frame/numbers';
 import { t } from '@/frame/texts';
 import type { Sample } from './sample';
-import type { Uploads } from './uploads';
+import { withUploads, type Uploads } from './uploads';
 
 export type Comparison = Answer<'post', '/api/v1/sandbox/compare'>;
 
-export const comparisonOf = (earlier: string, source: string, sample: Sample, query: Uploads, limit?: number) =>
-  request('post', '/api/v1/sandbox/compare', { query, body: { old_source: earlier, source, ...sample, limit } });
+export const comparisonOf = (earlier: string, source: string, sample: Sample, uploads: Uploads, limit?: number) =>
+  request('post', '/api/v1/sandbox/compare', withUploads(uploads, { old_source: earlier, source, ...sample, limit }));
 
 export const comparisonInWords = (compared: Comparison): string =>
   t('rules.comparison.sums', {

@@ -1,10 +1,13 @@
-// A pipeline's source is shown without its uploaded files, so a sandbox request names the pipeline that has them.
+// The files that a program reads in the sandbox. A pipeline's source is shown without its uploaded files, so a request
+// names the pipeline that has them.
 import { inject, provide, type InjectionKey } from 'vue';
+import type { TableFile } from '../files/table-files';
 
-/** The query of a sandbox request. The default version is the running one. */
+/** The default version is the running one. `files` replace those of the pipeline. */
 export interface Uploads {
   pipeline?: string;
   version?: number;
+  files?: TableFile[];
 }
 
 const uploadsKey: InjectionKey<() => Uploads> = Symbol('uploads');
@@ -13,3 +16,9 @@ const uploadsKey: InjectionKey<() => Uploads> = Symbol('uploads');
 export const provideUploads = (uploads: () => Uploads): void => provide(uploadsKey, uploads);
 
 export const useUploads = (): (() => Uploads) => inject(uploadsKey, () => ({}));
+
+/** The query and the body of a sandbox request. */
+export const withUploads = <T extends object>({ files, ...query }: Uploads, body: T) => ({
+  query,
+  body: { ...body, files: files?.length ? files : undefined },
+});

@@ -8,10 +8,15 @@ import Words from '@/frame/components/Words.vue';
 import { t } from '@/frame/texts';
 import type { Version } from '../pipelines';
 import { useTrial } from '../trying/trial';
+import { useUploads, withUploads } from '../trying/uploads';
 
 const props = defineProps<{ pipeline: string; running: Version; source: string; title: string }>();
+const uploads = useUploads();
 const plan = useTrial(() =>
-  request('post', '/api/v1/pipelines/{id}/plan', { path: { id: props.pipeline }, body: { source: props.source } }),
+  request('post', '/api/v1/pipelines/{id}/plan', {
+    path: { id: props.pipeline },
+    body: withUploads(uploads(), { source: props.source }).body,
+  }),
 );
 watch(() => props.running.version, plan.reload);
 const listedMax = 50;
