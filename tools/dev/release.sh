@@ -1,5 +1,5 @@
 # usage: ./dev release --key FILE [--url URL] | --check [FOLDER]
-# build HEAD for all five platforms in build/dist/, with SBOMs and signed checksums; --url: where Homebrew and Scoop download it; --check: rebuild without caches to verify reproducibility
+# build HEAD for all five platforms in build/dist/, with SBOMs and signed checksums, resuming after an interruption; --url: where Homebrew and Scoop download it; --check: rebuild without caches to verify reproducibility
 . tools/dev/shared/release.sh
 [ -z "${VARPULIS_OPTIMIZE:-}" ] || fail "cannot release a quick build: VARPULIS_OPTIMIZE is '$VARPULIS_OPTIMIZE'. Hint: unset it"
 
@@ -18,12 +18,14 @@ case ${1:-} in
     sign "$key" dev >/dev/null || fail "openssl cannot sign with $key. Hint: see docs/guide/releases.md to create a key"
     python3 tools/release/manifests.py "$url"
     python3 -m tools.stages require asan tsan fuzz
-    export_commit build/dist-source
-    take_caches build/dist-source
+    check_release_host
+    export_or_resume build/dist-source
     make_release build/dist-source build/dist.new
     finish_release build/dist.new "$key" "$url"
     rm -rf build/dist
     mv build/dist.new build/dist
+    # The next release has the libraries of its own day.
+    rm -rf build/dist-source/build/steps
     ls -l build/dist >&2
     for file in build/dist/*.cdx.json; do ./dev sbom --updates "$file"; done
     ;;
@@ -32,6 +34,7 @@ case ${1:-} in
     [ -f "$released/SHA256SUMS" ] || fail "$released has no SHA256SUMS. Hint: pass a release directory, or create one with ./dev release --key FILE"
     (cd "$released" && sha256sum --check --quiet --ignore-missing SHA256SUMS) || fail "the files in $released do not match its SHA256SUMS"
     # Another folder, at another depth, and nothing that was compiled or fetched before.
+    check_release_host
     rm -rf build/again
     export_commit build/again/source
     CCACHE_DIR=$PWD/build/again/ccache make_release build/again/source build/again/dist

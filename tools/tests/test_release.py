@@ -157,3 +157,51 @@ class Command(ReleaseTest):
     def test_quick_builds_are_rejected(self):
         done = subprocess.run([ROOT / "dev", "release", "--key", "missing"], env=os.environ | {"VARPULIS_OPTIMIZE": "0"}, capture_output=True, text=True, check=False)
         self.assert_fails(done, "cannot release a quick build")
+
+
+class Resumption(ReleaseTest):
+    """In a repository whose `./dev` logs each call, writes an empty artifact, and fails on request."""
+    DEV = """#!/bin/sh
+        echo "$*" >>"$CALLS"
+        [ "$*" != "$FAILS" ] || exit 1
+        mkdir -p build/package build/wheel/dist build/wheel/cross
+        case "$*" in
+          "wheel --"[ac]*) touch "build/wheel/cross/$*" ;;
+          wheel*) touch "build/wheel/dist/$*" ;;
+          *) touch "build/package/$*" ;;
+        esac"""
+    STEPS = ("package", "package --arm", "wheel", "wheel --arm", "wheel --sdist", "package --cross", "wheel --cross")
+
+    def commit(self):
+        self.write("dev", self.DEV)
+        (self.folder / "dev").chmod(0o755)
+        for words in (["init"], ["add", "dev"], ["-c", "user.name=Test", "-c", "user.email=test@example.com", "commit", "--allow-empty", "-m", "Change"]):
+            subprocess.run(["git", *words], cwd=self.folder, capture_output=True, check=True)
+
+    def release(self, fails=""):
+        """Whether it succeeded, and the steps that it started."""
+        script = """say() { :; }; ccache() { :; }
+            . "$0"
+            linux_sboms() { :; }
+            export_or_resume build/source
+            make_release build/source build/dist"""
+        calls = self.folder / "calls"
+        calls.write_text("")
+        done = subprocess.run(["bash", "-euo", "pipefail", "-c", script, ROOT / "tools/dev/shared/release.sh"], cwd=self.folder,
+                              env=os.environ | {"CALLS": str(calls), "FAILS": fails}, check=False)
+        return done.returncode == 0, tuple(calls.read_text().splitlines())
+
+    def test_each_step_is_resumed_and_none_is_repeated(self):
+        self.commit()
+        for index, step in enumerate(self.STEPS):
+            self.assertEqual(self.release(fails=step), (False, self.STEPS[max(index - 1, 0):index + 1]))
+        self.assertEqual(self.release(), (True, self.STEPS[-1:]))
+        self.assertEqual(self.release(), (True, ()))
+        listed = [line.split("  ")[1] for line in (self.folder / "build/dist/SHA256SUMS").read_text().splitlines()]
+        self.assertCountEqual(listed, self.STEPS)
+
+    def test_another_commit_starts_again(self):
+        self.commit()
+        self.assertEqual(self.release(fails="wheel"), (False, self.STEPS[:3]))
+        self.commit()
+        self.assertEqual(self.release(), (True, self.STEPS))

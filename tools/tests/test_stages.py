@@ -111,7 +111,7 @@ class Stages(CloneCase):
     def test_a_release_needs_current_records(self):
         subprocess.run(["openssl", "genpkey", "-algorithm", "ed25519", "-out", self.root / "build/key"], check=True)
         steps = "tools/dev/shared/release.sh"
-        self.commit({steps: (ROOT / steps).read_text() + "export_commit() { echo building; exit; }\n"})
+        self.commit({steps: (ROOT / steps).read_text() + "check_release_host() { echo building; exit; }\n"})
         release = ("release", "--key", "build/key")
         self.dev("ci", "--full", "asan", "fuzz")
         self.assertIn("current code: tsan (no record). Hint", self.dev(*release, status=1))
