@@ -1,15 +1,17 @@
 <!-- The fields of an event, as text. -->
 <script setup lang="ts">
-import { membersOf, textOf } from '@/api/json';
+import { membersOf } from '@/api/json';
+import { typeOf, type ValueTypes } from '../values';
+import Value from './Value.vue';
 
-defineProps<{ fields: unknown }>();
+defineProps<{ fields: unknown; types?: ValueTypes | null }>();
 </script>
 
 <template>
   <dl v-if="membersOf(fields).length" class="fields">
     <div v-for="[name, value] in membersOf(fields)" :key="name">
       <dt class="muted">{{ name }}</dt>
-      <dd class="mono">{{ textOf(value) }}</dd>
+      <dd class="mono"><Value :value="value" :type="typeOf(types, name)" /></dd>
     </div>
   </dl>
 </template>
