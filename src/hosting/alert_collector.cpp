@@ -5,6 +5,7 @@
 
 #include "data/text.h"
 #include "hosting/alert_queue.h"
+#include "hosting/rolling_results.h"
 #include "live/backfill.h"
 
 namespace varpulis::hosting {
@@ -224,6 +225,9 @@ void AlertCollector::take(const data::Rows& rows, std::size_t begin, std::size_t
 bool AlertCollector::attach(const data::Rows& rows, std::size_t row, std::optional<std::size_t> sink) {
   position_ = first_position_ + rows.position(row);
   if (sink && plan_->sinks[*sink].for_alerts) return attach_sent_alert(rows, row, plan_->sinks[*sink]);
+  if (const auto match = matches_.find(rows.root(row)); match != matches_.end() && !by_root_.contains(match->first)) {
+    if (is_rolling_result(*plan_, *match->second, rows.type_of(row))) return false;
+  }
   const Finding* const known = find(rows.root(row), rows.type_of(row));
   if (known == nullptr) return false;
   for (Finding* const about : siblings(*known)) {
