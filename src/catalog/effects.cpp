@@ -50,7 +50,7 @@ std::string_view describe(Counter counter) {
     case Counter::throttle_key_expired: return "idle keys that expired in .throttle";
     case Counter::change_without_key: return "table changes ignored because their key had no value";
     case Counter::invalid_time_limit: return "partial matches dropped because .within had no valid duration";
-    case Counter::lookup_missed: return "failed lookups whose key is not in the file";
+    case Counter::lookup_missed: return "failed lookups whose key was not found";
     case Counter::count_: break;
   }
   return "";

@@ -5,6 +5,7 @@
 
 #include "base/hinted_message.h"
 #include "base/mutex.h"
+#include "catalog/lookup_miss.h"
 #include "codec/annotation.h"
 #include "codec/json_answer.h"
 #include "data/text.h"
@@ -51,7 +52,7 @@ LookupAnswer answer_of(varpulis_outcome outcome, std::string_view text) {
             with_default_hint(fields.error().message(), "make the source return one flat JSON object for each key");
       }
       break;
-    case varpulis_missing: answer.cause = "key not found"; break;
+    case varpulis_missing: answer.cause = catalog::key_not_found; break;
     case varpulis_failed: answer.cause = text; break;
     case varpulis_timed_out:
       answer.outcome = LookupAnswer::Outcome::timed_out;

@@ -5,6 +5,7 @@
 #include "base/hinted_message.h"
 #include "catalog/known_secrets.h"
 #include "catalog/local_source.h"
+#include "catalog/lookup_miss.h"
 #include "data/amount.h"
 #include "data/column_builder.h"
 #include "data/text.h"
@@ -63,6 +64,7 @@ std::string answer_text(const LookupAnswer& answer, std::span<const std::string>
     const data::Value* const value = answer.fields.find(field);
     to.put(value == nullptr ? data::Value() : *value);
   }
+  if (answer.cause == key_not_found) to.put(std::uint64_t{1});  // readers that do not know this mark ignore it
   return to.take();
 }
 
@@ -78,6 +80,7 @@ Result<LookupAnswer> answer_of(std::string_view text, std::span<const std::strin
     VARPULIS_CHECK(from.get(value));
     if (!value.is_missing()) answer.fields.set(field, std::move(value));
   }
+  if (!from.at_end()) answer.cause = key_not_found;
   return answer;
 }
 
@@ -289,7 +292,7 @@ class Enrich final : public Operator {
       added.fallback(status, answer.latency_ms);
     } else {
       context.effects.count(Counter::lookup_failed);
-      if (plan_->is_local) context.effects.count(Counter::lookup_missed);
+      if (plan_->is_local || answer.cause == key_not_found) context.effects.count(Counter::lookup_missed);
     }
   }
 
