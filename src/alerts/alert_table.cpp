@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "alerts/alert_filter.h"
 #include "alerts/alert_states.h"
 
 namespace varpulis::alerts {
@@ -38,15 +39,6 @@ Result<bool> next_row(tenancy::Statement& statement, Values&... values) {
 Result<bool> next_alert(tenancy::Statement& statement, StoredAlert& into, std::string& further) {
   return next_row(statement, into.number, into.program, into.version, into.stored_at, into.alert.rule, into.alert.key,
                   into.alert.time, into.alert.summary, further);
-}
-
-/// `values` as in hosting::Alert. The name of a field alone finds nothing.
-bool has_value(std::string_view values, const std::string& wanted) {
-  if (values.find("\n" + wanted + "\n") != std::string_view::npos) return true;
-  for (std::size_t at = values.find(wanted); at != std::string_view::npos; at = values.find(wanted, at + 1)) {
-    if (at > values.find('=', values.rfind('\n', at))) return true;
-  }
-  return false;
 }
 
 }  // namespace
@@ -280,15 +272,11 @@ Result<AlertTable::Page> AlertTable::search(const std::string& tenant, const Ale
                                    tenant, before, searched_max));
     searched_after = std::max(after, first_skipped);
   }
-  std::string value = query.value;
-  for (char& c : value) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+  const std::string value = searched_value(query);
   const std::string text = fmt::format(
-      "SELECT {}, iif(?9 = '', '', words) FROM {} USING (tenant, number) WHERE tenant = ?1 AND number > ?2 "
-      "AND number < ?3 AND alerts.time BETWEEN ?4 AND ?5 AND ?6 IN ('', program) AND ?7 IN ('', rule) "
-      "AND ?8 IN ('', key) AND (?9 = '' OR instr(words, ?9)) AND ?10 >> state & 1 AND ?11 >> severity & 1 "
-      "AND (?12 = '' OR grp = (SELECT id FROM alert_groups WHERE name = ?12)) ORDER BY number DESC",
-      listed_columns,
-      filters_rows ? "alerts INDEXED BY alerts_in_order CROSS JOIN states" : "states CROSS JOIN alerts");
+      "SELECT {}, iif(?9 = '', '', words) FROM {} USING (tenant, number) WHERE {} ORDER BY number DESC", listed_columns,
+      filters_rows ? "alerts INDEXED BY alerts_in_order CROSS JOIN states" : "states CROSS JOIN alerts",
+      filter_condition);
   VARPULIS_TRY(tenancy::Statement rows,
                statement_with(database_, text, tenant, searched_after, before, query.from, query.until, query.program,
                               query.rule, query.key, value, query.states, query.severities, query.group));

@@ -57,7 +57,9 @@ void KnownNumbers::sample(const std::string& id) {
   const std::uint64_t activity = status->events + status->outputs + status->bad_records;
   MutexLock lock(shared_->mutex);
   const std::shared_ptr<Entry> entry = shared_->entry(id, status->run);
-  if (entry->asked_at || entry->is_sampling || entry->sampled_activity == activity) return;
+  // A lag changes without any activity.
+  const bool is_idle = entry->sampled_activity == activity && entry->lag.input == 0 && entry->lag.sinks == 0;
+  if (entry->asked_at || entry->is_sampling || is_idle) return;
   entry->is_sampling = true;
   const std::uint64_t requests = entry->requests;
   lock.unlock();  // the worker may answer on this thread
@@ -70,6 +72,31 @@ void KnownNumbers::sample(const std::string& id) {
                  entry->sampled_activity = activity;
                  observe(*entry, *numbers, clock.now(), clock.date());
                });
+}
+
+void KnownNumbers::record_rates(const tenancy::Program& program) {
+  const std::optional<hosting::Status> status = worker_.status(program.id);
+  if (!status) return;
+  const std::int64_t date = clock_.date();
+  const MutexLock lock(shared_->mutex);
+  const std::shared_ptr<Entry> entry = shared_->entry(program.id, status->run);
+  if (status->state != hosting::Status::State::running || status->is_taking_up) return entry->rates.interrupt();
+  // A new pipeline may have processed events before its first sample.
+  if (entry->rates.is_new() && date - program.created_at < RateHistory::interval)
+    entry->rates.observe({.date = program.created_at, .lag = {}});
+  RateHistory::Lag lag = entry->lag;
+  // What was waiting keeps waiting while a busy pipeline does not answer.
+  const std::int64_t unanswered = entry->is_sampling || entry->asked_at ? clock_.now() - entry->observed_at : 0;
+  if (lag.input > 0) lag.input += unanswered;
+  if (lag.sinks > 0) lag.sinks += unanswered;
+  entry->rates.observe({.date = date, .events = status->events, .results = status->outputs, .lag = lag});
+}
+
+std::vector<RateHistory::Point> KnownNumbers::rates(const std::string& id) const {
+  const MutexLock lock(shared_->mutex);
+  const auto found = shared_->entries.find(id);
+  return found == shared_->entries.end() ? std::vector<RateHistory::Point>()
+                                         : found->second->rates.points(clock_.date());
 }
 
 std::vector<std::string> KnownNumbers::take_warnings(const std::string& id) {
@@ -105,6 +132,8 @@ std::shared_ptr<KnownNumbers::Entry> KnownNumbers::Shared::entry(const std::stri
     const std::shared_ptr<Entry> former = std::exchange(kept, std::make_shared<Entry>());
     if (former) kept->history = former->history;  // a failover must not hide a dead source
     else if (auto stored = restored.extract(id)) kept->history = std::move(stored.mapped());
+    if (former) kept->rates = std::move(former->rates);
+    kept->rates.interrupt();
     kept->run = run;
   }
   return kept;
@@ -115,8 +144,11 @@ void KnownNumbers::observe(Entry& entry, const hosting::Numbers& numbers, std::i
   entry.history.evictions.observe(numbers, date);
   entry.losses.observe(numbers, date);
   entry.order.observe(numbers, date);
+  entry.lag = {.input = numbers.input.behind_ns};
+  entry.observed_at = now;
   const std::vector<Progress> before = std::exchange(entry.sinks, {});
   for (const live::SinkStatistics& sink : numbers.sinks) {
+    entry.lag.sinks = std::max(entry.lag.sinks, sink.oldest_row_ns);
     Progress progress{.settled = sink.sent + sink.refused, .is_waiting = sink.waiting > 0, .since = now};
     // Another version of the program may have other sinks; then it begins anew.
     if (before.size() == numbers.sinks.size()) {

@@ -14,6 +14,7 @@
 #include "server/health/loss_watch.h"
 #include "server/health/order_watch.h"
 #include "server/health/pipeline_history.h"
+#include "server/health/rate_history.h"
 #include "server/overview.h"
 #include "tenancy/records.h"
 
@@ -47,6 +48,9 @@ class KnownNumbers {
   [[nodiscard]] std::vector<Known> ask(std::span<const std::shared_ptr<const tenancy::Program>> programs);
   /// Updates only the history of a pipeline, without blocking. Does not wake an idle pipeline.
   void sample(const std::string& id);
+  /// Extends the rates of a pipeline, from its status and the last sample. Does not block.
+  void record_rates(const tenancy::Program& program);
+  [[nodiscard]] std::vector<RateHistory::Point> rates(const std::string& id) const;
   /// What the samples of a pipeline have shown since the last call, for the log.
   [[nodiscard]] std::vector<std::string> take_warnings(const std::string& id);
   /// Removes the entries of pipelines that no longer exist.
@@ -76,6 +80,9 @@ class KnownNumbers {
     bool is_sampling = false;
     std::optional<std::uint64_t> sampled_activity;  // the sum of the status counters at the last sample
     PipelineHistory history;
+    RateHistory rates;
+    RateHistory::Lag lag;          // of the last numbers
+    std::int64_t observed_at = 0;  // their Clock::now()
     LossWatch losses;
     OrderWatch order;
   };

@@ -12,6 +12,7 @@ std::vector<std::string> HealthSampler::poll() {
   }
   for (std::size_t i = 0; i < pipelines_per_poll && !remaining_.empty(); ++i) {
     const tenancy::Program& program = *remaining_.back();
+    numbers_.record_rates(program);
     numbers_.sample(program.id);
     for (const std::string& warning : numbers_.take_warnings(program.id))
       warnings.push_back(fmt::format("pipeline {}: {}", program.name, warning));

@@ -55,6 +55,28 @@ constexpr Route alert_route_table[] = {
      .action = "alert_resolve",
      .makes_room = true},
     {.method = "GET",
+     .path = "/api/v1/alerts/{id}/values",
+     .summary = "Get one numeric field of the recorded events with the alert's key, around the match (`from` to "
+                "`until`). Default: the field that the rule compares. `where` lists the values that select the events. "
+                "A threshold has no `value` if the alert does not reveal it. `recording` reports whether the recording "
+                "covers the match; `matched` comes from the alert and does not depend on it.",
+     .query = "{field?: text, event_type?: text}",
+     .gives = "{fields: [{event_type: text, field: text}], series?: {event_type: text, field: text, "
+              "where: [{field: text, value: any}]}, from: time, until: time, "
+              "points: [{timestamp: time, value: number}], matched: [{timestamp: time, value?: number}], "
+              R"(thresholds: [{comparison: "<" | "<=" | ">" | ">=", value?: number, expression?: text}], )"
+              R"(recording: "complete" | "partial" | "expired" | "disabled" | "unknown_key" | "unavailable", )"
+              "truncated: bool, reason?: text}",
+     .handle = &show_alert_values},
+    {.method = "GET",
+     .path = "/api/v1/alert-histogram",
+     .summary = "Count all stored alerts that match a filter, in up to 60 periods of event time. Filters work as for "
+                "alerts. Each bucket includes its `from` and `until`.",
+     .query = "{pipeline?: text, rule?: text, key?: text, value?: text, from?: time, until?: time, "
+              "state?: [AlertState], severity?: [AlertSeverity], group?: text}",
+     .gives = "{total: int, interval_ms: int, buckets: [{from: time, until: time, count: int}]}",
+     .handle = &count_alerts},
+    {.method = "GET",
      .path = "/api/v1/alert-groups",
      .summary = "List alert groups, the one with the most recently stored alert first. Filters and pages work as for "
                 "alerts. `newest` is the id of the tenant's last alert.",

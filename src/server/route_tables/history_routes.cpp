@@ -16,6 +16,14 @@ constexpr Route history_table[] = {
      .gives = "{events: text, count: int, first?: time, last?: time, truncated: bool}",
      .handle = &with<program_of, show_recording>},
     {.method = "GET",
+     .path = "/api/v1/pipelines/{id}/rates",
+     .summary = "Get a pipeline's throughput and lag in the last hour, oldest first. Each point counts the events and "
+                "results of about 10 seconds. `lag_ms` is the highest age of unread input in that period, and "
+                "`sink_lag_ms` that of an undelivered row. A restart or a change of leader clears the history.",
+     .gives = "{time: time, points: [{from: time, until: time, events: int, results: int, lag_ms: int, "
+              "sink_lag_ms: int}]}",
+     .handle = &with<program_of, show_rates>},
+    {.method = "GET",
      .path = "/api/v1/pipelines/{id}/sample",
      .summary = "Sample the last 20 output rows of a stream, or events of a type. Sampling starts with the first "
                 "request and continues for a minute "

@@ -54,9 +54,12 @@ constexpr Route visitor_table[] = {
      .is_data_path = true},
     {.method = "GET",
      .path = "/api/v1/overview",
-     .summary = "Get the status and metrics of the tenant's pipelines, unhealthy pipelines first.",
+     .summary = "Get the status and metrics of the tenant's pipelines, unhealthy pipelines first. `faults` is "
+                "the health without open alerts, and `open_alerts` counts the open alerts that are issues.",
      .query = paged,
      .gives = "{summary: text, level: HealthLevel, issues: [HealthIssue], issue_count: int, alerts_revision: int, "
+              "faults: {summary: text, level: HealthLevel, issues: [HealthIssue], issue_count: int}, "
+              "open_alerts: {count: int, critical: int}, "
               "time: time, sums: Sums, newest_alert?: text, programs: [ProgramOverview], total: int, "
               "pagination: Pagination, coverage?: [{pipeline: text, summary: text}]}",
      .handle = &show_overview},

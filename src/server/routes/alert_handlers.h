@@ -4,7 +4,7 @@
 namespace varpulis::server {
 
 // alerts.cpp. The last part of the route's path selects the state to advance to.
-Handler search_alerts, show_alert, list_alert_groups, list_alert_rules;
+Handler search_alerts, show_alert, list_alert_groups, list_alert_rules, show_alert_values, count_alerts;
 Handler advance_alert, advance_alert_group, advance_alert_rule;
 
 // silences.cpp

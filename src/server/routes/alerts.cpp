@@ -1,6 +1,8 @@
 // `/api/v1/alerts`, `/alert-groups` and `/alert-rules`: what a tenant's pipelines have found, and its lifecycle.
+#include "alerts/alert_histogram.h"
 #include "alerts/alert_store.h"
 #include "server/alert_json.h"
+#include "server/alert_values/alert_values.h"
 #include "server/cluster/cluster.h"
 #include "server/overview_json.h"
 #include "server/routes/alert_handlers.h"
@@ -53,6 +55,23 @@ Result<AlertInPipeline> alert_by_number(Services& services, const Call& call, st
   return Error(ErrorCode::not_found,
                "alert not found in this tenant. Hint: check the id; alerts are deleted with their pipeline, "
                "when they expire, and when the store is full");
+}
+
+Result<AlertInPipeline> alert_in_path(Services& services, const Call& call) {
+  std::optional<std::int64_t> number = alerts::alert_number(call.caller.tenant, call.parameters.front());
+  if (!number) {
+    // Notifications link to the group, because they are sent before the alert has an id.
+    const Result<GroupInPipeline> group = alert_group_in_path(services, call);
+    if (group) number = group->first.latest.number;
+    else if (group.error().code() != ErrorCode::not_found) return group.error();
+  }
+  return alert_by_number(services, call, number.value_or(0));
+}
+
+/// The first and the last bucket may reach beyond the range of times.
+std::string bucket_time_text(std::int64_t ms, std::int64_t offset_ns) {
+  constexpr std::int64_t ms_max = INT64_MAX / ns_per_ms;
+  return format_time(EventTime{std::clamp(ms, -ms_max, ms_max) * ns_per_ms + offset_ns});
 }
 
 void answer_about_alerts(const Call& call, const Result<JsonObject>& answer, std::string_view not_found_code) {
@@ -145,18 +164,42 @@ void search_alerts(Services& services, const CallPtr& call) {
 }
 
 void show_alert(Services& services, const CallPtr& call) {
-  std::optional<std::int64_t> number = alerts::alert_number(call->caller.tenant, call->parameters.front());
-  if (!number) {
-    // Notifications link to the group, because they are sent before the alert has an id.
-    const Result<GroupInPipeline> group = alert_group_in_path(services, *call);
-    if (group) number = group->first.latest.number;
-    else if (group.error().code() != ErrorCode::not_found) return call->refuse(group.error());
-  }
-  const Result<AlertInPipeline> found = alert_by_number(services, *call, number.value_or(0));
+  const Result<AlertInPipeline> found = alert_in_path(services, *call);
   if (!found) return answer_about_alerts(*call, found.error(), "alert_not_found");
   const auto& [stored, program] = *found;
   call->answer(200, joined_objects(JsonObject().set_json("alert", stored_alert_json(stored, *program)).text(),
                                    stored.alert.details));
+}
+
+void show_alert_values(Services& services, const CallPtr& call) {
+  Result<AlertInPipeline> found = alert_in_path(services, *call);
+  if (!found) return answer_about_alerts(*call, found.error(), "alert_not_found");
+  hosting::WorkQueue& waiting = services.cluster == nullptr ? services.waiting : services.cluster->waiting();
+  waiting.add(call->caller.tenant, [&services, call, alert = std::move(*found)] {
+    const AlertValuesQuery query{.event_type = call->query_value("event_type"), .field = call->query_value("field")};
+    answer_about_alerts(*call, alert_values_json(services, *alert.second, alert.first, query), "alert_not_found");
+  });
+}
+
+void count_alerts(Services& services, const CallPtr& call) {
+  const std::optional<alerts::AlertQuery> query = requested_alerts(*call);
+  if (!query) return;
+  const auto histogram = alerts::AlertHistogram::of(*services.alerts, call->caller.tenant, *query);
+  if (!histogram) return call->refuse(histogram.error());
+  JsonList buckets;
+  std::uint64_t total = 0;
+  std::int64_t from = histogram->first_ms;
+  for (const std::uint64_t count : histogram->counts) {
+    const std::int64_t next = from + histogram->interval_ms;
+    buckets.add(JsonObject()
+                    .set("from", bucket_time_text(from, 0))
+                    .set("until", bucket_time_text(next, -1))
+                    .set("count", count));
+    total += count;
+    from = next;
+  }
+  call->answer(200,
+               JsonObject().set("total", total).set("interval_ms", histogram->interval_ms).set("buckets", buckets));
 }
 
 void list_alert_groups(Services& services, const CallPtr& call) {

@@ -127,7 +127,7 @@ Handler add_member, list_members, change_member, remove_member;
 
 // audit.cpp, looks.cpp
 Handler show_audit;
-ProgramHandler show_recording, show_sample, inspect_program, list_checkpoints;
+ProgramHandler show_recording, show_rates, show_sample, inspect_program, list_checkpoints;
 // files.cpp
 ProgramHandler list_program_files, replace_program_files;
 

@@ -52,6 +52,17 @@ void show_recording(Services& services, const CallPtr& call, const ProgramPtr& p
   });
 }
 
+void show_rates(Services& services, const CallPtr& call, const ProgramPtr& program) {
+  JsonList points;
+  for (const RateHistory::Point& each : services.numbers.rates(program->id)) {
+    JsonObject point;
+    point.set("from", date_text(each.from)).set("until", date_text(each.until));
+    point.set("events", each.events).set("results", each.results);
+    points.add(point.set("lag_ms", each.lag.input / ns_per_ms).set("sink_lag_ms", each.lag.sinks / ns_per_ms));
+  }
+  call->answer(200, JsonObject().set("time", date_text(services.clock.date())).set("points", points));
+}
+
 void show_sample(Services& services, const CallPtr& call, const ProgramPtr& program) {
   const auto name = call->query.find("stream");
   if (name == call->query.end())

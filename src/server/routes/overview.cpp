@@ -57,6 +57,31 @@ void add_coverage_summaries(JsonObject& to, std::span<const AssessedProgram> vie
   if (has_any) to.set("coverage", list);
 }
 
+/// Divides the issues of all pipelines into faults and open alerts.
+void add_faults_and_alerts(JsonObject& to, std::span<const AssessedProgram> views, const std::string& tenant,
+                           std::span<const HealthIssue> of_tenant) {
+  const auto is_alert = [](const HealthIssue& issue) {
+    return issue.cause.code == "open_alerts" || issue.cause.code == "critical_alerts";
+  };
+  IssueList issues;
+  issues.add(tenant, of_tenant);
+  std::vector<JudgedProgram> judged;
+  judged.reserve(views.size());
+  std::uint64_t open = 0, critical = 0;
+  for (const AssessedProgram& view : views) {
+    for (const HealthIssue& issue : view.judgement.issues) {
+      if (is_alert(issue)) open += issue.count;
+      if (issue.cause.code == "critical_alerts") critical += issue.count;
+    }
+    AssessedProgram faulty{.program = view.program, .known = {}, .judgement = view.judgement};
+    std::erase_if(faulty.judgement.issues, is_alert);
+    issues.add(faulty);
+    judged.push_back({.name = view.program->name, .judgement = std::move(faulty.judgement)});
+  }
+  JsonObject faults = JsonObject().set("summary", summary(judged, of_tenant));
+  to.set("faults", issues.write(faults)).set("open_alerts", JsonObject().set("count", open).set("critical", critical));
+}
+
 }  // namespace
 
 std::string overview_text(Services& services, const std::string& tenant, const Page& page) {
@@ -81,6 +106,7 @@ std::string overview_text(Services& services, const std::string& tenant, const P
       .set("time", date_text(services.clock.date()))
       .set("sums", json_of(sums));
   issues.write(text).set("alerts_revision", services.alerts->revision(tenant));
+  add_faults_and_alerts(text, views, tenant, of_tenant);
   add_coverage_summaries(text, views);
   if (const std::int64_t newest = services.alerts->newest(tenant); newest > 0)
     text.set("newest_alert", alerts::alert_id(tenant, newest));
