@@ -24,16 +24,16 @@ test('the status names each issue, and is green again after recovery', async ({
     await expectGreen(page);
   });
 
-  await test.step('300 open alerts of the default severity', async () => {
+  await test.step('300 open alerts are no fault', async () => {
     await north.send(ovens, Array(300).fill(reading(0, 'oven', 95)));
-    await expectIssue(page, 'open_alerts', '300 open alerts');
-    await expect(page.locator('[data-test=pipeline] .badge')).toHaveText('warning');
+    await expect(page.locator('[data-test=pipeline] .badge')).toHaveText(['healthy', '300 open alerts']);
+    await expectGreen(page);
     await check();
-    await issue(page, 'open_alerts').getByRole('link').press('Enter');
+    await page.locator('[data-test=pipeline] [data-test=open-alerts]').press('Enter');
     await expect(page).toHaveURL(new RegExp(`/alerts.*pipeline=${ovens}`));
     await page.goBack();
     await north.call('POST', '/api/v1/alert-rules/acknowledge', { rule: 'Hot' });
-    await expectGreen(page);
+    await expect(page.locator('[data-test=open-alerts]')).toHaveCount(0);
   });
 
   await test.step('a source that misses its expect_every', async () => {

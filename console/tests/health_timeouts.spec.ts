@@ -63,11 +63,11 @@ test('several issues, the worst first, in both languages', async ({ page, server
   await north.send(presses, [event(0, 'Tripped', {})]);
   await server.administrator.call('PUT', `/api/v1/admin/tenants/${north.id}/limits`, { monthly_event_limit: 40 });
   await signIn(north.key);
-  await expect(page.locator('[data-test^=issue-] a')).toHaveText([
-    /monthly quota of 40 events/,
-    '1 open critical alert',
-    /dropped 9 of 39/,
+  await expect(page.locator('[data-test^=issue-] a')).toHaveText([/monthly quota of 40 events/, /dropped 9 of 39/]);
+  await expect(page.locator('[data-test=open-alerts]')).toHaveText([
+    '31 open alerts, 1 critical',
     '30 open alerts',
+    '1 open alert, 1 critical',
   ]);
   await check();
   await picture('health-issues');
@@ -76,7 +76,7 @@ test('several issues, the worst first, in both languages', async ({ page, server
   await page.getByLabel('Theme').selectOption('dark');
   await page.getByLabel('Language').selectOption('de');
   await page.keyboard.press('Escape');
-  await expectIssue(page, 'open_alerts', '30 offene Alarme');
+  await expect(page.locator('[data-test=open-alerts]').first()).toHaveText('31 offene Alarme, 1 kritisch');
   await check();
   await picture('health-issues-german');
   await issue(page, 'rows_dropped').getByRole('link').press('Enter');

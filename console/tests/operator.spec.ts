@@ -70,9 +70,9 @@ test('operator: from a cause to its remedy', async ({ page, server, north, south
     ]);
     await expect(sample).toContainText('Showing the latest 2 of 2 rows');
     await expect(sample).toContainText(markup);
-    // Rates fall to zero once nothing comes, and the chart keeps what there was.
-    await expect(page.locator('.legend .events')).toContainText('Events 0/s');
-    await expect(page.locator('.plot .events')).toHaveAttribute('d', /[V ]\d{1,2}(\.\d+)?H/);
+    // The rows that wait for the sink are a lag, so its line leaves the axis.
+    const lag = page.locator('[data-test=lag] [data-test=series]').last();
+    await expect.poll(async () => (await lag.boundingBox())?.height).toBeGreaterThan(20);
     await look();
     await picture('pipeline');
     desk.status = 200;

@@ -64,7 +64,7 @@ test('on shift: from the first look to the events of an alert', async ({
   await test.step('the sentence names the cause, and the pipeline in trouble stands first', async () => {
     pager.status = 503;
     await north.send(presses, trip(60, 'press-2'));
-    await expect(sentence).toHaveText(/^1 pipeline lagging: sink Pager .*; 1 needs attention: 42 open alerts$/);
+    await expect(sentence).toHaveText(/^1 pipeline lagging: sink Pager .*; 1 healthy$/);
     await expect(page).toHaveTitle(/^1 pipeline lagging/);
     await expect(page.locator('[data-test=pipeline]').first()).toContainText(/presses\s*lagging/);
     await expect(alerts.first()).toContainText('press-2 tripped after 3 hot readings');
@@ -81,7 +81,7 @@ test('on shift: from the first look to the events of an alert', async ({
     await page.getByRole('button', { name: 'Account and settings' }).click();
     await page.getByLabel('Theme').selectOption('dark');
     await page.getByLabel('Language').selectOption('de');
-    await expect(sentence).toHaveText('1 Pipeline verzögert: presses; 1 Pipeline mit Handlungsbedarf: ovens');
+    await expect(sentence).toHaveText('1 Pipeline verzögert: presses; 1 Pipeline fehlerfrei');
     await expect(page.locator('html')).toHaveAttribute('lang', 'de');
     await expect(page.locator('[data-test=pipeline] .status [lang=en]')).toContainText('Pager');
     await check();
@@ -103,7 +103,8 @@ test('on shift: from the first look to the events of an alert', async ({
     await expect(page.locator('[data-test=step] h3')).toHaveText(['Started', 'Reading', 'NOT Cooled', 'Tripped']);
     await expect(page.locator('[data-test=step]').nth(1)).toContainText('where celsius > 90');
     await expect(page.locator('[data-test=step]').nth(2)).toContainText('Did not occur for 1 min 50 s');
-    await expect(page.locator('[data-test=mark]')).toHaveText(['1', '2', '3', '4', '5']);
+    await expect(page.locator('[data-test=mark]:not(figure *)')).toHaveText(['1', '2', '3', '4', '5']);
+    await expect(page.locator('[data-test=alert-chart]')).toContainText('celsius > 90');
     await expect(page.locator('[data-test=limit]')).toHaveText('deadline after 10 min');
     await expect(page.locator('[data-test=event]').nth(2)).toContainText(/10:04:20\.000 CET.*celsius\s*97\.5/s);
     await expect(page.locator('[data-test=told]')).toContainText('Pager');

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { mdiBellOffOutline, mdiHelpCircleOutline, mdiReplay } from '@mdi/js';
+import { mdiBellOffOutline, mdiDatabaseSearchOutline, mdiHelpCircleOutline, mdiReplay } from '@mdi/js';
 import { computed, nextTick, watch } from 'vue';
 import { useRoute, useRouter } from 'vue-router';
 import { useAnswer } from '@/api/answer';
@@ -23,6 +23,7 @@ import Severity from './Severity.vue';
 import State from './State.vue';
 import Steps from './Steps.vue';
 import Timeline from './Timeline.vue';
+import ValuesPanel from './ValuesPanel.vue';
 
 const props = defineProps<{ id: string }>();
 const route = useRoute();
@@ -89,6 +90,14 @@ watch([chosen, () => details.value?.alert.id], async () => {
       <v-btn v-for="way in ways" :key="way.icon" variant="tonal" :prepend-icon="way.icon" :to="way.to">{{
         way.text
       }}</v-btn>
+      <v-btn
+        v-if="details.alert.key"
+        variant="tonal"
+        :prepend-icon="mdiDatabaseSearchOutline"
+        :to="{ path: `/pipelines/${details.alert.pipeline_id}/state`, query: { key: details.alert.key } }"
+        data-test="key-state"
+        >{{ t('alerts.values.state') }}</v-btn
+      >
       <CopyButton :text="link" :label="t('alerts.copyLink')" />
     </template>
 
@@ -96,6 +105,7 @@ watch([chosen, () => details.value?.alert.id], async () => {
     <Panel v-else-if="!details" :title="t('alerts.events')" :asked="asked" />
     <template v-else>
       <History :alert="details.alert" @changed="asked.reload" />
+      <ValuesPanel :alert="details.alert" />
       <Panel
         v-if="course"
         :title="t(details.match!.timed_out ? 'alerts.timeline.timedOut' : 'alerts.timeline.title')"

@@ -23,7 +23,9 @@ import AlertTabs from './AlertTabs.vue';
 import { useAttention } from './attention';
 import { alertPages, columnsOf } from './exports';
 import { rowsMax, useFeed } from './feed';
+import HistogramPanel from './HistogramPanel.vue';
 import KeptNote from './KeptNote.vue';
+import { isRange, useRangeStart } from './ranges';
 import RulesPanel from './RulesPanel.vue';
 import SearchForm from './SearchForm.vue';
 
@@ -33,19 +35,22 @@ const session = useSession();
 const members = (['pipeline', 'rule', 'key', 'value', 'from', 'until', 'state', 'severity', 'group'] as const).map(
   (name) => [name, useQuery(name)] as const,
 );
-const search = computed(
-  () => Object.fromEntries(members.map(([name, { value }]) => [name, value])) as Required<Search>,
-);
-const place = () => JSON.stringify([session.me?.org_id, search.value]);
+const last = useQuery('last');
+const range = computed(() => (isRange(last.value) ? last.value : ''));
+const typed = computed(() => Object.fromEntries(members.map(([name, { value }]) => [name, value])) as Required<Search>);
+const place = () => JSON.stringify([session.me?.org_id, typed.value, range.value]);
 const restored = left?.place === place() && history.state?.forward ? left : undefined;
 left = undefined;
 
 const top = ref(restored?.top ?? 0);
 const { hasAttention, listeners } = useAttention();
+const isHeld = () => top.value > 0 || hasAttention.value;
+const rangeStart = useRangeStart(() => range.value, isHeld);
+const search = computed(() => (range.value ? { ...typed.value, from: rangeStart.value, until: '' } : typed.value));
 const { feed, isOutdated, request, need, restart, retry } = useFeed({
   search: () => search.value,
   liveRows,
-  isHeld: () => top.value > 0 || hasAttention.value,
+  isHeld,
   restored: restored?.state,
 });
 watch(
@@ -77,59 +82,66 @@ const title = computed(() => {
     <template #actions><AlertTabs /></template>
     <div class="parts" :class="{ 'with-rules': showsRules }">
       <RulesPanel v-if="showsRules" :pipeline="search.pipeline" :rule="search.rule" @changed="restart" />
-      <SearchForm class="search" :search="search" :rules="rules" />
-      <Panel :title="title" :request="request" flush>
-        <template #actions>
-          <v-btn
-            v-if="feed.hasNewer"
-            size="small"
-            color="primary"
-            variant="tonal"
-            :prepend-icon="mdiArrowUp"
-            @click="restart"
-            >{{ t('alerts.newer') }}</v-btn
-          >
-          <v-btn v-else-if="isOutdated && (top > 0 || hasAttention)" size="small" variant="tonal" @click="restart">{{
-            t('alerts.refresh')
-          }}</v-btn>
-        </template>
-        <Trouble v-if="feed.error" :error="feed.error" :retry="retry" class="mx-4 mb-4" />
-        <div v-on="listeners">
-          <AlertList
-            v-if="feed.rows?.length"
-            v-model:top="top"
-            :rows="feed.rows"
-            :is-whole="feed.next === undefined"
-            @need="need"
-          />
-          <template v-else-if="!feed.error">
-            <p v-if="!feed.rows || feed.next !== undefined" class="muted px-4 pb-4" role="status">
-              {{ t('alerts.searching') }}
-            </p>
-            <Empty v-else-if="Object.values(search).some(Boolean)" :icon="mdiBellOutline" :text="t('alerts.noneFound')">
-              <v-btn
-                variant="tonal"
-                :to="{
-                  path: '/why',
-                  query: { pipeline: search.pipeline || undefined, rule: search.rule || undefined },
-                }"
-                >{{ t('alerts.whyNot') }}</v-btn
-              >
-            </Empty>
-            <Empty v-else :icon="mdiBellOutline" :text="t('alerts.noneYet')" />
+      <SearchForm class="search" :search="typed" :last="range" :rules="rules" />
+      <div class="stack">
+        <HistogramPanel v-if="feed.rows?.length !== 0 || feed.next !== undefined" :search="search" />
+        <Panel :title="title" :request="request" flush>
+          <template #actions>
+            <v-btn
+              v-if="feed.hasNewer"
+              size="small"
+              color="primary"
+              variant="tonal"
+              :prepend-icon="mdiArrowUp"
+              @click="restart"
+              >{{ t('alerts.newer') }}</v-btn
+            >
+            <v-btn v-else-if="isOutdated && (top > 0 || hasAttention)" size="small" variant="tonal" @click="restart">{{
+              t('alerts.refresh')
+            }}</v-btn>
           </template>
-        </div>
-        <p v-if="feed.next !== undefined && (feed.rows?.length ?? 0) >= rowsMax" class="muted pa-4">
-          {{ t('alerts.tooMany') }}
-        </p>
-        <ExportButton
-          v-if="feed.rows?.length"
-          class="px-2 py-1"
-          name="alerts"
-          :columns="columnsOf(...exported)"
-          :pages="pages"
-        />
-      </Panel>
+          <Trouble v-if="feed.error" :error="feed.error" :retry="retry" class="mx-4 mb-4" />
+          <div v-on="listeners">
+            <AlertList
+              v-if="feed.rows?.length"
+              v-model:top="top"
+              :rows="feed.rows"
+              :is-whole="feed.next === undefined"
+              @need="need"
+            />
+            <template v-else-if="!feed.error">
+              <p v-if="!feed.rows || feed.next !== undefined" class="muted px-4 pb-4" role="status">
+                {{ t('alerts.searching') }}
+              </p>
+              <Empty
+                v-else-if="Object.values(search).some(Boolean)"
+                :icon="mdiBellOutline"
+                :text="t('alerts.noneFound')"
+              >
+                <v-btn
+                  variant="tonal"
+                  :to="{
+                    path: '/why',
+                    query: { pipeline: search.pipeline || undefined, rule: search.rule || undefined },
+                  }"
+                  >{{ t('alerts.whyNot') }}</v-btn
+                >
+              </Empty>
+              <Empty v-else :icon="mdiBellOutline" :text="t('alerts.noneYet')" />
+            </template>
+          </div>
+          <p v-if="feed.next !== undefined && (feed.rows?.length ?? 0) >= rowsMax" class="muted pa-4">
+            {{ t('alerts.tooMany') }}
+          </p>
+          <ExportButton
+            v-if="feed.rows?.length"
+            class="px-2 py-1"
+            name="alerts"
+            :columns="columnsOf(...exported)"
+            :pages="pages"
+          />
+        </Panel>
+      </div>
     </div>
     <KeptNote v-if="feed.kept" :kept="feed.kept" />
   </Page>

@@ -27,7 +27,7 @@ defineProps<{ details: AlertDetails }>();
       </div>
       <div v-for="(result, index) in details.results" :key="index">
         <h3 class="muted">{{ t('alerts.outcome.result', { type: result.event_type }) }}</h3>
-        <Fields :fields="result.fields" />
+        <Fields :fields="result.fields" :types="result.types" />
       </div>
       <div>
         <h3 class="muted">{{ t('alerts.outcome.stored') }}</h3>

@@ -8,24 +8,26 @@ import TimeField from '@/frame/components/TimeField.vue';
 import { t } from '@/frame/texts';
 import type { Search } from './alert';
 import { severityItems, stateItems, usePipelineItems } from './choices';
+import { rangeItems } from './ranges';
 
-const props = defineProps<{ search: Required<Search>; rules: string[] }>();
-const typed = reactive({ ...props.search });
-watch(
-  () => props.search,
-  (now) => Object.assign(typed, now),
-);
+const props = defineProps<{ search: Required<Search>; last: string; rules: string[] }>();
+const given = computed(() => ({ ...props.search, last: props.last }));
+const typed = reactive({ ...given.value });
+watch(given, (now) => Object.assign(typed, now));
 
 const pipelines = usePipelineItems(() => typed.pipeline);
 
 /** On a telephone, where all fields would fill the screen. */
 const showsAll = ref(
-  Object.entries(props.search).some(([name, value]) => name !== 'value' && name !== 'group' && value !== ''),
+  Object.entries(given.value).some(([name, value]) => name !== 'value' && name !== 'group' && value !== ''),
 );
-const isNarrowed = computed(() => Object.values(props.search).some(Boolean));
+const isNarrowed = computed(() => Object.values(given.value).some(Boolean));
 const isBackwards = computed(() => Date.parse(typed.from) > Date.parse(typed.until));
 
-const submit = () => setQuery({ ...typed, rule: typed.rule.trim(), value: typed.value.trim() }, true);
+function submit() {
+  if (typed.last) typed.from = typed.until = '';
+  return setQuery({ ...typed, rule: typed.rule.trim(), value: typed.value.trim() }, true);
+}
 const clear = () => setQuery(Object.fromEntries(Object.keys(typed).map((name) => [name, ''])), true);
 </script>
 
@@ -77,8 +79,16 @@ const clear = () => setQuery(Object.fromEntries(Object.keys(typed).map((name) =>
         @change="submit"
       />
     </div>
-    <TimeField v-model="typed.from" class="further" :label="t('alerts.search.from')" />
+    <Choice
+      v-model="typed.last"
+      class="further"
+      :label="t('alerts.ranges.title')"
+      :items="rangeItems()"
+      @change="submit"
+    />
+    <TimeField v-if="!typed.last" v-model="typed.from" class="further" :label="t('alerts.search.from')" />
     <TimeField
+      v-if="!typed.last"
       v-model="typed.until"
       class="further"
       :label="t('alerts.search.until')"

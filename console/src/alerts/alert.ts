@@ -1,5 +1,6 @@
-import { membersOf, textOf } from '@/api/json';
+import { membersOf } from '@/api/json';
 import type { Answer, Parts, Shape } from '@/api/types';
+import { formatValue, typeOf } from '@/frame/values';
 
 export type StoredAlert = Shape<'StoredAlert'>;
 export type AlertDetails = Answer<'get', '/api/v1/alerts/{id}'>;
@@ -24,11 +25,11 @@ const textLengthMax = 240;
 
 /** Its message, or else its fields, in one line. */
 export function rowOf(alert: StoredAlert): Row {
-  const { id, pipeline, rule, timestamp, severity, key, state, silenced, message, fields } = alert;
+  const { id, pipeline, rule, timestamp, severity, key, state, silenced, message, fields, types } = alert;
   const whole =
     message ||
     membersOf(fields)
-      .map(([name, value]) => `${name}: ${textOf(value)}`)
+      .map(([name, value]) => `${name}: ${formatValue(value, typeOf(types, name))}`)
       .join(', ');
   const text = whole.length > textLengthMax ? `${whole.slice(0, textLengthMax)}…` : whole;
   return { id, pipeline, rule, timestamp, severity, key, state, silenced, text: text || rule };

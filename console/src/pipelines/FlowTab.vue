@@ -31,15 +31,11 @@ watch(
 );
 
 const rates = useRates(() => {
-  const { sums, numbers_of: time } = program.value;
-  return [
-    { name: 'events', value: sums.events, time },
-    { name: 'results', value: sums.results, time },
-    ...props.details.streams.flatMap(({ name, rows_in, rows_out }) => [
-      { name: `in ${name}`, value: rows_in, time },
-      { name: `out ${name}`, value: rows_out, time },
-    ]),
-  ];
+  const time = program.value.numbers_of;
+  return props.details.streams.flatMap(({ name, rows_in, rows_out }) => [
+    { name: `in ${name}`, value: rows_in, time },
+    { name: `out ${name}`, value: rows_out, time },
+  ]);
 });
 </script>
 
@@ -55,9 +51,7 @@ const rates = useRates(() => {
     <Empty v-else :text="t('pipelines.graph.doesNotRun')" />
   </Panel>
   <SamplePanel v-if="stream && runs(program)" :id="program.id" :stream="stream" @close="stream = ''" />
-  <Panel v-if="runs(program)" :title="t('pipelines.chart.title')" :request="overview">
-    <RateChart :time="program.numbers_of" :events="rates.get('events')" :results="rates.get('results')" />
-  </Panel>
+  <RateChart :id="program.id" />
   <Panel v-if="details.notes.length" :title="t('pipelines.notes')" :request="overview">
     <p v-for="(note, index) in details.notes" :key="index" class="note"><Words lang="en" :text="note" /></p>
   </Panel>

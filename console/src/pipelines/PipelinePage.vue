@@ -11,7 +11,9 @@ import Words from '@/frame/components/Words.vue';
 import { formatNumber } from '@/frame/numbers';
 import { t } from '@/frame/texts';
 import LettersTab from '@/letters/LettersTab.vue';
+import { openAlertsOf, withoutAlerts } from '@/shift/faults';
 import Issues from '@/shift/Issues.vue';
+import OpenAlerts from '@/shift/OpenAlerts.vue';
 import { statusOf } from '@/shift/sentences';
 import Causes from './Causes.vue';
 import CheckpointsTab from './CheckpointsTab.vue';
@@ -26,11 +28,11 @@ const props = defineProps<{ id: string; tab?: string }>();
 // The address may name it by its name, too.
 const pipeline = useAnswer(() => request('get', '/api/v1/pipelines/{id}', { path: { id: props.id } }));
 const details = useLivePipeline(() => pipeline.data?.id);
-const program = computed(() => details.value?.program);
+const program = computed(() => details.value && withoutAlerts(details.value.program));
 const live = useLive();
 /** The tenant's issues, and those of the pipeline that `Causes` does not show. */
 const issues = computed(() => [
-  ...(live.overview?.issues ?? []).filter(({ pipeline_id }) => !pipeline_id),
+  ...(live.overview?.faults.issues ?? []).filter(({ pipeline_id }) => !pipeline_id),
   ...(program.value?.issues ?? []).filter(
     ({ cause: { code } }) => code !== 'dead_letters' && code !== program.value?.cause?.code,
   ),
@@ -50,8 +52,9 @@ const tabs = ['', 'state', 'connectors', 'letters', 'checkpoints', 'verify', 'pa
       <p data-test="status">
         <HealthBadge :pipeline="program" class="mr-2" />
         <span v-if="program.health === 'paused'">{{ t('pipelines.isPaused') }}</span>
-        <Words v-else-if="!live.isStale" v-bind="statusOf(program)" />
+        <Words v-else-if="!live.isStale" v-bind="statusOf(details!.program)" />
         <span v-if="program.worker_id"> · {{ t('pipelines.on', { worker: program.worker_id }) }}</span>
+        <OpenAlerts v-bind="openAlertsOf(details!.program)" :pipeline="program.id" class="ml-3" />
       </p>
       <p v-if="pipeline.data?.read_only">{{ t('pipelines.ofAdministration') }}</p>
     </template>

@@ -13,6 +13,7 @@ import { stateOf } from '@/frame/health';
 import { formatNumber } from '@/frame/numbers';
 import { useSession } from '@/frame/session';
 import { t } from '@/frame/texts';
+import { openAlertsOf, withoutAlerts } from '@/shift/faults';
 import Causes from './Causes.vue';
 import MovesPanel from './MovesPanel.vue';
 import { overviewPages, useOverviewPage } from './overview-page';
@@ -28,7 +29,7 @@ const rates = useRates(() =>
 type Row = (typeof programs.value)[number];
 const columns = computed((): Column<Row>[] => [
   { name: 'name', title: t('pipelines.titles.one') },
-  { name: 'state', title: t('pipelines.state'), value: stateOf },
+  { name: 'state', title: t('pipelines.state'), value: (row) => stateOf(withoutAlerts(row)) },
   { name: 'rate', title: t('pipelines.numbers.rate'), kind: 'number', value: (row) => rates.value.get(row.id) },
   { name: 'events', title: t('pipelines.numbers.events'), kind: 'number', value: (row) => row.sums.events },
   { name: 'results', title: t('pipelines.numbers.results'), kind: 'number', value: (row) => row.sums.results },
@@ -38,13 +39,14 @@ const columns = computed((): Column<Row>[] => [
     kind: 'number',
     value: (row) => row.sums.waiting_events + row.sums.waiting_rows,
   },
+  { name: 'alerts', title: t('pipelines.numbers.alerts'), kind: 'number', value: (row) => openAlertsOf(row).count },
   { name: 'letters', title: t('pipelines.numbers.letters'), kind: 'number', value: (row) => row.sums.dead_letters },
 ]);
 </script>
 
 <template>
   <Page :title="t('pipelines.titles.list')">
-    <template v-if="overview && !live.isStale" #lead><Words lang="en" :text="overview.summary" /></template>
+    <template v-if="overview && !live.isStale" #lead><Words lang="en" :text="overview.faults.summary" /></template>
     <Causes :programs="programs" />
     <Panel :title="t('pipelines.all')" :asked="asked" :request="command" flush>
       <p v-if="!overview" class="muted pa-4" role="status">{{ t('frame.loading') }}</p>
@@ -63,11 +65,17 @@ const columns = computed((): Column<Row>[] => [
             <router-link :to="`/pipelines/${row.id}`" class="font-weight-bold">{{ row.name }}</router-link>
             <div v-if="row.worker_id" class="muted">{{ t('pipelines.on', { worker: row.worker_id }) }}</div>
           </template>
-          <template #state="{ row }"><HealthBadge :pipeline="row" /></template>
+          <template #state="{ row }"><HealthBadge :pipeline="withoutAlerts(row)" /></template>
           <template #rate="{ row }">{{ formatRate(rates.get(row.id)) }}</template>
           <template #events="{ row }">{{ formatNumber(row.sums.events) }}</template>
           <template #results="{ row }">{{ formatNumber(row.sums.results) }}</template>
           <template #waiting="{ row }">{{ formatNumber(row.sums.waiting_events + row.sums.waiting_rows) }}</template>
+          <template #alerts="{ row }">
+            <router-link v-if="openAlertsOf(row).count" :to="`/alerts?state=open&pipeline=${row.id}`">{{
+              formatNumber(openAlertsOf(row).count)
+            }}</router-link>
+            <template v-else>0</template>
+          </template>
           <template #letters="{ row }">{{ formatNumber(row.sums.dead_letters) }}</template>
         </DataTable>
         <Pager :pagination="overview.pagination" />

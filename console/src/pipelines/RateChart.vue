@@ -1,116 +1,92 @@
-<!-- Events and results in a second, since the page was opened: the server keeps no history of them. -->
+<!-- The throughput and the lag of the last hour, which the server retains. -->
 <script setup lang="ts">
-import { computed, shallowRef, watch } from 'vue';
+import { computed, watch } from 'vue';
+import { useAnswer } from '@/api/answer';
+import { request } from '@/api/client';
+import { useLive } from '@/api/live';
+import type { Point, Range } from '@/controls/chart/chart';
+import TimeChart from '@/controls/chart/TimeChart.vue';
+import Panel from '@/frame/components/Panel.vue';
+import { formatDuration, formatNumber } from '@/frame/numbers';
 import { t } from '@/frame/texts';
-import { formatTime } from '@/frame/time';
-import { formatRate } from './rates';
 
 const spanMsMin = 60_000;
-const spanMsMax = 10 * 60_000;
-const lines = ['events', 'results'] as const;
+const pauseMs = 4000;
 
-const props = defineProps<{
-  time: string | null | undefined;
-  events: number | undefined;
-  results: number | undefined;
-}>();
-const points = shallowRef<{ beginMs: number; ms: number; events: number; results: number }[]>([]);
+const props = defineProps<{ id: string }>();
+const live = useLive();
+const asked = useAnswer(() => request('get', '/api/v1/pipelines/{id}/rates', { path: { id: props.id } }));
+let askedAt = performance.now();
+// Heartbeats count too: an idle pipeline has no updates.
 watch(
-  () => props.time,
-  (time, before) => {
-    const { events, results } = props;
-    if (!time || !before || events === undefined || results === undefined) return;
-    const ms = Date.parse(time);
-    const beginMs = Math.max(Date.parse(before), ms - spanMsMax);
-    points.value = [
-      ...points.value.filter((point) => point.beginMs >= ms - spanMsMax),
-      { beginMs, ms, events, results },
-    ];
+  () => live.heardAt,
+  () => {
+    if (performance.now() - askedAt < pauseMs) return;
+    askedAt = performance.now();
+    void asked.reload();
   },
 );
 
-const end = computed(() => points.value.at(-1)?.ms ?? 0);
-const begin = computed(() => Math.min(points.value[0]?.beginMs ?? 0, end.value - spanMsMin));
-/** 1, 2 or 5 times a power of ten. */
-const top = computed(() => {
-  const most = Math.max(1, ...points.value.flatMap(({ events, results }) => [events, results]));
-  const power = 10 ** Math.floor(Math.log10(most));
-  return [1, 2, 5, 10].find((factor) => factor * power >= most)! * power;
+const periods = computed(() =>
+  (asked.data?.points ?? []).map((point) => ({
+    ...point,
+    begin: Date.parse(point.from),
+    end: Date.parse(point.until),
+  })),
+);
+type Period = (typeof periods.value)[number];
+const span = computed((): Range => {
+  const end = Date.parse(asked.data!.time);
+  return [Math.min(periods.value[0]?.begin ?? end, end - spanMsMin), end];
 });
 
-/** In steps: a rate is the mean since the point before. */
-function pathOf(line: (typeof lines)[number]): string {
-  const xOf = (ms: number) => (100 * (ms - begin.value)) / (end.value - begin.value);
-  const steps = points.value.map((point, index) => {
-    const y = 100 - (100 * point[line]) / top.value;
-    return `${index === 0 ? `M${xOf(point.beginMs)} ` : 'V'}${y}H${xOf(point.ms)}`;
-  });
-  return steps.join('');
-}
+/** In steps, because a value stands for its whole period. */
+const seriesOf = (name: string, valueOf: (period: Period) => number) => ({
+  name,
+  points: periods.value.flatMap((each) => [each.begin, each.end].map((time): Point => [time, valueOf(each)])),
+});
+const rates = computed(() =>
+  (['events', 'results'] as const).map((name) =>
+    seriesOf(t(`pipelines.numbers.${name}`), (each) => (1000 * each[name]) / Math.max(each.end - each.begin, 1)),
+  ),
+);
+const lags = computed(() =>
+  (['lag_ms', 'sink_lag_ms'] as const).map((name) => seriesOf(t(`pipelines.chart.${name}`), (each) => each[name])),
+);
+const perSecond = (rate: number) => `${formatNumber(rate, rate < 10 ? 2 : 0)}/s`;
 </script>
 
 <template>
-  <div class="chart">
-    <div class="row legend">
-      <span v-for="line in lines" :key="line" :class="line">
-        <svg width="20" height="8" aria-hidden="true"><path d="M0 4H20" /></svg>
-        {{ t(`pipelines.numbers.${line}`) }} {{ formatRate(props[line]) }}
-      </span>
-      <span class="muted">{{ t('pipelines.chart.since') }}</span>
-    </div>
-    <div class="axis muted flex-column text-right">
-      <span>{{ formatRate(top) }}</span> <span>0</span>
-    </div>
-    <svg
-      class="plot"
-      viewBox="0 0 100 100"
-      preserveAspectRatio="none"
-      role="img"
-      :aria-label="t('pipelines.chart.title')"
-    >
-      <path v-for="line in lines" :key="line" :class="line" :d="pathOf(line)" />
-    </svg>
-    <div v-if="points.length" class="axis times muted">
-      <span>{{ formatTime(begin) }}</span> <span>{{ formatTime(end) }}</span>
-    </div>
+  <div class="charts">
+    <Panel :title="t('pipelines.chart.title')" :asked="asked">
+      <TimeChart
+        :label="t('pipelines.chart.title')"
+        :series="rates"
+        :span="span"
+        :height="160"
+        :format="perSecond"
+        from-zero
+        data-test="throughput"
+      />
+    </Panel>
+    <Panel :title="t('pipelines.chart.lag')" :asked="asked">
+      <TimeChart
+        :label="t('pipelines.chart.lag')"
+        :series="lags"
+        :span="span"
+        :height="160"
+        :format="formatDuration"
+        from-zero
+        data-test="lag"
+      />
+    </Panel>
   </div>
 </template>
 
 <style scoped>
-.chart {
+.charts {
   display: grid;
-  grid-template-columns: auto minmax(0, 1fr);
-  gap: 6px 8px;
-}
-.legend {
-  grid-column: 1 / 3;
-  column-gap: 20px;
-  font-variant-numeric: tabular-nums;
-}
-.axis {
-  display: flex;
-  justify-content: space-between;
-  font-size: 0.75rem;
-}
-.times {
-  grid-column: 2;
-}
-.plot {
-  width: 100%;
-  height: 110px;
-  overflow: visible;
-  border-block: 1px solid var(--line);
-}
-path {
-  fill: none;
-  stroke-width: 2;
-  vector-effect: non-scaling-stroke;
-}
-.events {
-  stroke: rgb(var(--v-theme-primary));
-}
-.results {
-  stroke: rgb(var(--v-theme-success));
-  stroke-dasharray: 4 3;
+  grid-template-columns: repeat(auto-fit, minmax(min(100%, 420px), 1fr));
+  gap: 16px;
 }
 </style>

@@ -14,7 +14,6 @@ defineProps<{ issues: Issue[]; omitted: number }>();
 function targetOf({ cause: { code, connector }, pipeline_id: id }: Issue): string | undefined {
   if (code === 'quota_limited' || code === 'quota_exhausted') return '/usage';
   if (!id) return undefined;
-  if (code === 'open_alerts' || code === 'critical_alerts') return `/alerts?state=open&pipeline=${id}`;
   if (code === 'dead_letters' || code === 'bad_records' || code === 'rows_rejected') return `/pipelines/${id}/letters`;
   return `/pipelines/${id}${connector ? '/connectors' : ''}`;
 }

@@ -8,6 +8,8 @@ import HealthBadge from '@/frame/components/HealthBadge.vue';
 import Words from '@/frame/components/Words.vue';
 import { hasText, t } from '@/frame/texts';
 import { formatTime } from '@/frame/time';
+import { openAlertsOf, withoutAlerts } from './faults';
+import OpenAlerts from './OpenAlerts.vue';
 import type { Rates } from './rates';
 import { statusOf } from './sentences';
 
@@ -16,6 +18,7 @@ const props = defineProps<{ pipeline: Shape<'ProgramOverview'>; rates?: Rates; i
 const emit = defineEmits<{ toggle: [] }>();
 
 const live = useLive();
+const faults = computed(() => withoutAlerts(props.pipeline));
 const status = computed(() => statusOf(props.pipeline));
 const facts = computed(() => {
   const { sums, event_time, held_back, worker_id, survives, coverage } = props.pipeline;
@@ -43,12 +46,13 @@ const facts = computed(() => {
 </script>
 
 <template>
-  <li class="card" :class="pipeline.level" data-test="pipeline">
+  <li class="card" :class="faults.level" data-test="pipeline">
     <div class="head">
       <h3>
         <router-link :to="`/pipelines/${pipeline.id}`">{{ pipeline.name }}</router-link>
       </h3>
-      <HealthBadge :pipeline="pipeline" />
+      <HealthBadge :pipeline="faults" />
+      <OpenAlerts v-bind="openAlertsOf(pipeline)" :pipeline="pipeline.id" class="alerts" />
       <v-btn
         :icon="isOpen ? mdiChevronUp : mdiChevronDown"
         variant="text"
@@ -87,6 +91,9 @@ const facts = computed(() => {
   display: flex;
   align-items: center;
   gap: 10px;
+}
+.alerts {
+  font-size: 0.78rem;
 }
 h3 {
   font-size: 1rem;

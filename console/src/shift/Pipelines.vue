@@ -6,6 +6,7 @@ import { useAttention } from '@/alerts/attention';
 import { useQuery } from '@/frame/address';
 import Panel from '@/frame/components/Panel.vue';
 import { t } from '@/frame/texts';
+import { levels, withoutAlerts } from './faults';
 import PipelineCard from './PipelineCard.vue';
 import type { Rates } from './rates';
 
@@ -15,7 +16,8 @@ const { hasAttention, listeners } = useAttention();
 
 /** The worst stand first, but the order stays while the user is in the list. */
 const pipelines = computed<Overview['programs']>((before) => {
-  const { programs } = props.overview;
+  const rank = (pipeline: Overview['programs'][number]) => levels.indexOf(withoutAlerts(pipeline).level);
+  const programs = props.overview.programs.toSorted((a, b) => rank(a) - rank(b));
   if (!hasAttention.value || !before) return programs;
   const places = new Map(before.map(({ id }, index) => [id, index]));
   return [...programs].sort((a, b) => (places.get(a.id) ?? places.size) - (places.get(b.id) ?? places.size));

@@ -9,6 +9,7 @@ import { t } from '@/frame/texts';
 import FirstSteps from './FirstSteps.vue';
 import Issues from './Issues.vue';
 import LastAlerts from './LastAlerts.vue';
+import OpenAlerts from './OpenAlerts.vue';
 import Pipelines from './Pipelines.vue';
 import { useRates } from './rates';
 import { summaryOf } from './sentences';
@@ -28,7 +29,7 @@ const icons = {
   critical: mdiAlertOctagon,
 };
 const sign = computed(() => {
-  const level = live.isStale ? 'unknown' : (live.overview?.level ?? 'inactive');
+  const level = live.isStale ? 'unknown' : (live.overview?.faults.level ?? 'inactive');
   return { icon: icons[level], color: levelTones[level] };
 });
 </script>
@@ -40,10 +41,11 @@ const sign = computed(() => {
         ><v-icon v-bind="sign" size="1.15em" /><Words :text="sentence" aria-live="polite" aria-atomic="true"
       /></span>
     </template>
+    <template v-if="live.overview?.open_alerts.count" #lead><OpenAlerts v-bind="live.overview.open_alerts" /></template>
     <Issues
       v-if="live.overview"
-      :issues="live.overview.issues"
-      :omitted="live.overview.issue_count - live.overview.issues.length"
+      :issues="live.overview.faults.issues"
+      :omitted="live.overview.faults.issue_count - live.overview.faults.issues.length"
     />
     <FirstSteps v-if="live.overview?.total === 0" />
     <template v-else-if="live.overview">

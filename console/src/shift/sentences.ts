@@ -4,6 +4,7 @@ import { formatBytes, formatDuration } from '@/frame/numbers';
 import { preferences } from '@/frame/preferences';
 import { hasText, t } from '@/frame/texts';
 import { formatTime } from '@/frame/time';
+import { withoutAlerts } from './faults';
 
 const namedMax = 3;
 
@@ -67,11 +68,11 @@ function kindOf({ health, issue_count }: Shape<'ProgramOverview'>): string {
   return health === 'silent' ? 'fine' : health;
 }
 
-export function summaryOf({ summary, programs, total, issues }: Overview): string {
+export function summaryOf({ faults: { summary, issues }, programs, total }: Overview): string {
   if (preferences.language === 'en') return summary;
   const shared = issues.filter(({ pipeline_id }) => !pipeline_id).map((issue) => issueText(issue).text);
   const parts = ['failed', 'late', 'attention', 'starting', 'fine', 'paused', 'stopped'].flatMap((kind) => {
-    const names = programs.filter((each) => kindOf(each) === kind).map(({ name }) => name);
+    const names = programs.filter((each) => kindOf(withoutAlerts(each)) === kind).map(({ name }) => name);
     if (kind === 'fine' && (shared.length > 0 || total === 0)) return [];
     if (kind === 'fine' && names.length === total) return [t('shift.summary.allFine', { count: total })];
     return names.length > 0 ? [t(`shift.summary.${kind}`, { count: names.length, names: some(names) })] : [];
@@ -81,9 +82,13 @@ export function summaryOf({ summary, programs, total, issues }: Overview): strin
   return [...shared, ...parts].join('; ');
 }
 
-/** Causes are the server's own words. */
-export function statusOf({ health, status, issues }: Shape<'ProgramOverview'>): { text: string; lang?: string } {
+/** Ignores open alerts. Causes are the server's own words. */
+export function statusOf(pipeline: Shape<'ProgramOverview'>): { text: string; lang?: string } {
+  const { health, status, issues } = withoutAlerts(pipeline);
+  const hasAlerts = issues.length < pipeline.issues.length;
   if (issues.length > 0 && (health === 'fine' || health === 'silent')) return issueText(issues[0]);
-  const isOwn = preferences.language === 'en' || health === 'failed' || health === 'late';
+  // The server's sentence about a pipeline that runs normally names its open alerts.
+  const isNormal = health === 'fine' || health === 'silent';
+  const isOwn = (preferences.language === 'en' && !(isNormal && hasAlerts)) || health === 'failed' || health === 'late';
   return isOwn ? { text: status, lang: 'en' } : { text: t(`shift.status.${health}`) };
 }
