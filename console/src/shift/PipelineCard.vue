@@ -19,6 +19,7 @@ const emit = defineEmits<{ toggle: [] }>();
 
 const live = useLive();
 const faults = computed(() => withoutAlerts(props.pipeline));
+const alerts = computed(() => openAlertsOf(props.pipeline));
 const status = computed(() => statusOf(props.pipeline));
 const facts = computed(() => {
   const { sums, event_time, held_back, worker_id, survives, coverage } = props.pipeline;
@@ -52,7 +53,6 @@ const facts = computed(() => {
         <router-link :to="`/pipelines/${pipeline.id}`">{{ pipeline.name }}</router-link>
       </h3>
       <HealthBadge :pipeline="faults" />
-      <OpenAlerts v-bind="openAlertsOf(pipeline)" :pipeline="pipeline.id" class="alerts" />
       <v-btn
         :icon="isOpen ? mdiChevronUp : mdiChevronDown"
         variant="text"
@@ -66,6 +66,7 @@ const facts = computed(() => {
     </div>
     <p v-if="!live.isStale" class="status"><Words :text="status.text" :lang="status.lang" /></p>
     <ul class="facts muted">
+      <li v-if="alerts.count"><OpenAlerts v-bind="alerts" :pipeline="pipeline.id" /></li>
       <li v-if="pipeline.sums.dead_letters" class="text-error font-weight-medium">
         {{ t('shift.facts.dead_letters', { count: pipeline.sums.dead_letters }) }}
       </li>
@@ -92,9 +93,6 @@ const facts = computed(() => {
   align-items: center;
   gap: 10px;
 }
-.alerts {
-  font-size: 0.78rem;
-}
 h3 {
   font-size: 1rem;
   font-weight: 600;
@@ -105,6 +103,7 @@ h3 a:not(:hover) {
 .facts {
   display: flex;
   flex-wrap: wrap;
+  align-items: baseline;
   gap: 0 16px;
   margin-top: 2px;
   font-size: 0.8125rem;

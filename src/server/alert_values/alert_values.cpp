@@ -37,13 +37,14 @@ engine::Compilation compile_for_values(Services& services, const tenancy::Progra
 }
 
 KeyEvents::Reader recording_reader(Services& services, const std::string& program) {
-  constexpr std::chrono::seconds timeout(20);
-  return [&services, program, deadline = std::chrono::steady_clock::now() + timeout](const live::Stretch& stretch) {
+  constexpr std::int64_t timeout = 20 * ns_per_s;
+  return [&services, program, deadline = services.clock.now() + timeout](const live::Stretch& stretch) {
     const auto promise = std::make_shared<std::promise<Result<live::RecentEvents>>>();
     auto future = promise->get_future();
     services.worker.call(hosting::RecentEventsCall{program, stretch},
                          [promise](Result<live::RecentEvents> events) { promise->set_value(std::move(events)); });
-    if (future.wait_until(deadline) == std::future_status::ready) return future.get();
+    const std::chrono::nanoseconds left(deadline - services.clock.now());
+    if (future.wait_for(left) == std::future_status::ready) return future.get();
     return Result<live::RecentEvents>(
         Error(ErrorCode::unavailable, "the pipeline did not return its recording in time. Hint: retry later"));
   };
@@ -132,7 +133,7 @@ class ValuesResponse {
   void add_numeric_fields(const FlatEvent& event, const std::string& type, std::vector<Series>& to) const {
     constexpr std::size_t fields_max = 1'000;
     for (const auto& [name, value] : event.fields.entries()) {
-      if (!number_in(value) || to.size() == fields_max) continue;
+      if (name == "timestamp" || !number_in(value) || to.size() == fields_max) continue;
       const auto is_known = [&](const Series& each) { return each.field == name && each.type == type; };
       if (std::ranges::any_of(to, is_known)) continue;
       // A string of digits is usually an identifier.
