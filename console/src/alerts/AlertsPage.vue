@@ -69,6 +69,7 @@ const showsRules = computed(() => {
   const { pipeline: _pipeline, rule: _rule, state, ...others } = search.value;
   return (state === '' || state.includes('open')) && !Object.values(others).some(Boolean);
 });
+const showsHistogram = computed(() => feed.rows?.length !== 0 || feed.next !== undefined);
 const exported = ['id', 'timestamp', 'pipeline', 'rule', 'key', 'severity', 'state', 'silenced', 'message', 'fields'];
 const pages = (signal: AbortSignal) => alertPages(search.value, signal);
 const title = computed(() => {
@@ -80,68 +81,62 @@ const title = computed(() => {
 <template>
   <Page :title="t('alerts.titles.list')">
     <template #actions><AlertTabs /></template>
-    <div class="parts" :class="{ 'with-rules': showsRules }">
+    <div class="parts" :class="{ 'with-side': showsRules || showsHistogram }">
       <RulesPanel v-if="showsRules" :pipeline="search.pipeline" :rule="search.rule" @changed="restart" />
       <SearchForm class="search" :search="typed" :last="range" :rules="rules" />
-      <div class="stack">
-        <HistogramPanel v-if="feed.rows?.length !== 0 || feed.next !== undefined" :search="search" />
-        <Panel :title="title" :request="request" flush>
-          <template #actions>
-            <v-btn
-              v-if="feed.hasNewer"
-              size="small"
-              color="primary"
-              variant="tonal"
-              :prepend-icon="mdiArrowUp"
-              @click="restart"
-              >{{ t('alerts.newer') }}</v-btn
-            >
-            <v-btn v-else-if="isOutdated && (top > 0 || hasAttention)" size="small" variant="tonal" @click="restart">{{
-              t('alerts.refresh')
-            }}</v-btn>
-          </template>
-          <Trouble v-if="feed.error" :error="feed.error" :retry="retry" class="mx-4 mb-4" />
-          <div v-on="listeners">
-            <AlertList
-              v-if="feed.rows?.length"
-              v-model:top="top"
-              :rows="feed.rows"
-              :is-whole="feed.next === undefined"
-              @need="need"
-            />
-            <template v-else-if="!feed.error">
-              <p v-if="!feed.rows || feed.next !== undefined" class="muted px-4 pb-4" role="status">
-                {{ t('alerts.searching') }}
-              </p>
-              <Empty
-                v-else-if="Object.values(search).some(Boolean)"
-                :icon="mdiBellOutline"
-                :text="t('alerts.noneFound')"
-              >
-                <v-btn
-                  variant="tonal"
-                  :to="{
-                    path: '/why',
-                    query: { pipeline: search.pipeline || undefined, rule: search.rule || undefined },
-                  }"
-                  >{{ t('alerts.whyNot') }}</v-btn
-                >
-              </Empty>
-              <Empty v-else :icon="mdiBellOutline" :text="t('alerts.noneYet')" />
-            </template>
-          </div>
-          <p v-if="feed.next !== undefined && (feed.rows?.length ?? 0) >= rowsMax" class="muted pa-4">
-            {{ t('alerts.tooMany') }}
-          </p>
-          <ExportButton
+      <HistogramPanel v-if="showsHistogram" :search="search" />
+      <Panel class="list" :title="title" :request="request" flush>
+        <template #actions>
+          <v-btn
+            v-if="feed.hasNewer"
+            size="small"
+            color="primary"
+            variant="tonal"
+            :prepend-icon="mdiArrowUp"
+            @click="restart"
+            >{{ t('alerts.newer') }}</v-btn
+          >
+          <v-btn v-else-if="isOutdated && (top > 0 || hasAttention)" size="small" variant="tonal" @click="restart">{{
+            t('alerts.refresh')
+          }}</v-btn>
+        </template>
+        <Trouble v-if="feed.error" :error="feed.error" :retry="retry" class="mx-4 mb-4" />
+        <div v-on="listeners">
+          <AlertList
             v-if="feed.rows?.length"
-            class="px-2 py-1"
-            name="alerts"
-            :columns="columnsOf(...exported)"
-            :pages="pages"
+            v-model:top="top"
+            :rows="feed.rows"
+            :is-whole="feed.next === undefined"
+            @need="need"
           />
-        </Panel>
-      </div>
+          <template v-else-if="!feed.error">
+            <p v-if="!feed.rows || feed.next !== undefined" class="muted px-4 pb-4" role="status">
+              {{ t('alerts.searching') }}
+            </p>
+            <Empty v-else-if="Object.values(search).some(Boolean)" :icon="mdiBellOutline" :text="t('alerts.noneFound')">
+              <v-btn
+                variant="tonal"
+                :to="{
+                  path: '/why',
+                  query: { pipeline: search.pipeline || undefined, rule: search.rule || undefined },
+                }"
+                >{{ t('alerts.whyNot') }}</v-btn
+              >
+            </Empty>
+            <Empty v-else :icon="mdiBellOutline" :text="t('alerts.noneYet')" />
+          </template>
+        </div>
+        <p v-if="feed.next !== undefined && (feed.rows?.length ?? 0) >= rowsMax" class="muted pa-4">
+          {{ t('alerts.tooMany') }}
+        </p>
+        <ExportButton
+          v-if="feed.rows?.length"
+          class="px-2 py-1"
+          name="alerts"
+          :columns="columnsOf(...exported)"
+          :pages="pages"
+        />
+      </Panel>
     </div>
     <KeptNote v-if="feed.kept" :kept="feed.kept" />
   </Page>
@@ -155,8 +150,15 @@ const title = computed(() => {
   gap: 16px;
 }
 @media (min-width: 1200px) {
-  .with-rules {
-    grid-template-columns: 350px minmax(0, 1fr);
+  /* The histogram is beside the list, so that the end of the list stays on the screen. */
+  .with-side {
+    grid-template: auto auto 1fr / max(350px, 35%) minmax(0, 1fr);
+  }
+  .with-side .histogram {
+    grid-area: 2 / 1;
+  }
+  .with-side .list {
+    grid-area: 2 / 2 / 4;
   }
   .search {
     grid-area: 1 / 1 / 2 / -1;

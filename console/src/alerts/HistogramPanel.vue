@@ -77,7 +77,7 @@ function narrow([start]: Range): void {
 </template>
 
 <style scoped>
-/* The list below stays in place while this loads. */
+/* What follows it stays in place while this loads. */
 .histogram {
   min-height: 200px;
 }

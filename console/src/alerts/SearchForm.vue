@@ -48,23 +48,18 @@ const clear = () => setQuery(Object.fromEntries(Object.keys(typed).map((name) =>
       :items="pipelines"
       @change="submit"
     />
-    <v-text-field
-      v-model="typed.rule"
-      class="further"
-      :label="t('alerts.rule')"
-      list="known-rules"
-      autocomplete="off"
-      spellcheck="false"
-      autocapitalize="off"
-    />
-    <datalist id="known-rules"><option v-for="rule in rules" :key="rule" :value="rule" /></datalist>
-    <v-text-field
-      v-model="typed.key"
-      class="further"
-      :label="t('alerts.key')"
-      spellcheck="false"
-      autocapitalize="off"
-    />
+    <div class="further pair">
+      <v-text-field
+        v-model="typed.rule"
+        :label="t('alerts.rule')"
+        list="known-rules"
+        autocomplete="off"
+        spellcheck="false"
+        autocapitalize="off"
+      />
+      <datalist id="known-rules"><option v-for="rule in rules" :key="rule" :value="rule" /></datalist>
+      <v-text-field v-model="typed.key" :label="t('alerts.key')" spellcheck="false" autocapitalize="off" />
+    </div>
     <div class="further pair">
       <Choice
         v-model="typed.state"
