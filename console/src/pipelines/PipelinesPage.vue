@@ -39,8 +39,8 @@ const columns = computed((): Column<Row>[] => [
     kind: 'number',
     value: (row) => row.sums.waiting_events + row.sums.waiting_rows,
   },
-  { name: 'alerts', title: t('pipelines.numbers.alerts'), kind: 'number', value: (row) => openAlertsOf(row).count },
   { name: 'letters', title: t('pipelines.numbers.letters'), kind: 'number', value: (row) => row.sums.dead_letters },
+  { name: 'alerts', title: t('pipelines.numbers.alerts'), kind: 'number', value: (row) => openAlertsOf(row).count },
 ]);
 </script>
 
