@@ -23,7 +23,9 @@ import AlertTabs from './AlertTabs.vue';
 import { useAttention } from './attention';
 import { alertPages, columnsOf } from './exports';
 import { rowsMax, useFeed } from './feed';
+import HistogramPanel from './HistogramPanel.vue';
 import KeptNote from './KeptNote.vue';
+import { isRange, useRangeStart } from './ranges';
 import RulesPanel from './RulesPanel.vue';
 import SearchForm from './SearchForm.vue';
 
@@ -33,19 +35,22 @@ const session = useSession();
 const members = (['pipeline', 'rule', 'key', 'value', 'from', 'until', 'state', 'severity', 'group'] as const).map(
   (name) => [name, useQuery(name)] as const,
 );
-const search = computed(
-  () => Object.fromEntries(members.map(([name, { value }]) => [name, value])) as Required<Search>,
-);
-const place = () => JSON.stringify([session.me?.org_id, search.value]);
+const last = useQuery('last');
+const range = computed(() => (isRange(last.value) ? last.value : ''));
+const typed = computed(() => Object.fromEntries(members.map(([name, { value }]) => [name, value])) as Required<Search>);
+const place = () => JSON.stringify([session.me?.org_id, typed.value, range.value]);
 const restored = left?.place === place() && history.state?.forward ? left : undefined;
 left = undefined;
 
 const top = ref(restored?.top ?? 0);
 const { hasAttention, listeners } = useAttention();
+const isHeld = () => top.value > 0 || hasAttention.value;
+const rangeStart = useRangeStart(() => range.value, isHeld);
+const search = computed(() => (range.value ? { ...typed.value, from: rangeStart.value, until: '' } : typed.value));
 const { feed, isOutdated, request, need, restart, retry } = useFeed({
   search: () => search.value,
   liveRows,
-  isHeld: () => top.value > 0 || hasAttention.value,
+  isHeld,
   restored: restored?.state,
 });
 watch(
@@ -64,6 +69,7 @@ const showsRules = computed(() => {
   const { pipeline: _pipeline, rule: _rule, state, ...others } = search.value;
   return (state === '' || state.includes('open')) && !Object.values(others).some(Boolean);
 });
+const showsHistogram = computed(() => feed.rows?.length !== 0 || feed.next !== undefined);
 const exported = ['id', 'timestamp', 'pipeline', 'rule', 'key', 'severity', 'state', 'silenced', 'message', 'fields'];
 const pages = (signal: AbortSignal) => alertPages(search.value, signal);
 const title = computed(() => {
@@ -75,10 +81,11 @@ const title = computed(() => {
 <template>
   <Page :title="t('alerts.titles.list')">
     <template #actions><AlertTabs /></template>
-    <div class="parts" :class="{ 'with-rules': showsRules }">
+    <div class="parts" :class="{ 'with-side': showsRules || showsHistogram }">
       <RulesPanel v-if="showsRules" :pipeline="search.pipeline" :rule="search.rule" @changed="restart" />
-      <SearchForm class="search" :search="search" :rules="rules" />
-      <Panel :title="title" :request="request" flush>
+      <SearchForm class="search" :search="typed" :last="range" :rules="rules" />
+      <HistogramPanel v-if="showsHistogram" :search="search" />
+      <Panel class="list" :title="title" :request="request" flush>
         <template #actions>
           <v-btn
             v-if="feed.hasNewer"
@@ -143,8 +150,15 @@ const title = computed(() => {
   gap: 16px;
 }
 @media (min-width: 1200px) {
-  .with-rules {
-    grid-template-columns: 350px minmax(0, 1fr);
+  /* The histogram is beside the list, so that the end of the list stays on the screen. */
+  .with-side {
+    grid-template: auto auto 1fr / max(350px, 35%) minmax(0, 1fr);
+  }
+  .with-side .histogram {
+    grid-area: 2 / 1;
+  }
+  .with-side .list {
+    grid-area: 2 / 2 / 4;
   }
   .search {
     grid-area: 1 / 1 / 2 / -1;

@@ -8,6 +8,8 @@ import HealthBadge from '@/frame/components/HealthBadge.vue';
 import Words from '@/frame/components/Words.vue';
 import { hasText, t } from '@/frame/texts';
 import { formatTime } from '@/frame/time';
+import { openAlertsOf, withoutAlerts } from './faults';
+import OpenAlerts from './OpenAlerts.vue';
 import type { Rates } from './rates';
 import { statusOf } from './sentences';
 
@@ -16,6 +18,8 @@ const props = defineProps<{ pipeline: Shape<'ProgramOverview'>; rates?: Rates; i
 const emit = defineEmits<{ toggle: [] }>();
 
 const live = useLive();
+const faults = computed(() => withoutAlerts(props.pipeline));
+const alerts = computed(() => openAlertsOf(props.pipeline));
 const status = computed(() => statusOf(props.pipeline));
 const facts = computed(() => {
   const { sums, event_time, held_back, worker_id, survives, coverage } = props.pipeline;
@@ -43,12 +47,12 @@ const facts = computed(() => {
 </script>
 
 <template>
-  <li class="card" :class="pipeline.level" data-test="pipeline">
+  <li class="card" :class="faults.level" data-test="pipeline">
     <div class="head">
       <h3>
         <router-link :to="`/pipelines/${pipeline.id}`">{{ pipeline.name }}</router-link>
       </h3>
-      <HealthBadge :pipeline="pipeline" />
+      <HealthBadge :pipeline="faults" />
       <v-btn
         :icon="isOpen ? mdiChevronUp : mdiChevronDown"
         variant="text"
@@ -62,6 +66,7 @@ const facts = computed(() => {
     </div>
     <p v-if="!live.isStale" class="status"><Words :text="status.text" :lang="status.lang" /></p>
     <ul class="facts muted">
+      <li v-if="alerts.count"><OpenAlerts v-bind="alerts" :pipeline="pipeline.id" /></li>
       <li v-if="pipeline.sums.dead_letters" class="text-error font-weight-medium">
         {{ t('shift.facts.dead_letters', { count: pipeline.sums.dead_letters }) }}
       </li>
@@ -98,6 +103,7 @@ h3 a:not(:hover) {
 .facts {
   display: flex;
   flex-wrap: wrap;
+  align-items: baseline;
   gap: 0 16px;
   margin-top: 2px;
   font-size: 0.8125rem;
