@@ -3,16 +3,28 @@
 #include "catalog/unknown_position.h"
 #include "compare/wording.h"
 #include "data/to_json.h"
+#include "data/value_types.h"
 
 namespace varpulis::compare {
 namespace {
+
+void add_typed_fields(JsonObject& to, const data::Map& fields) {
+  data::set_types(to.set_json("fields", data::to_json(data::Value::map(fields))), fields);
+}
+
+/// Empty: the values have no temporal type, or not the same one.
+std::string_view common_type(const ChangedValue& value) {
+  const std::string_view before = data::temporal_type(value.before), after = data::temporal_type(value.after);
+  if (value.before.is_absent()) return after;
+  return value.after.is_absent() || before == after ? before : std::string_view();
+}
 
 JsonObject delivery_json(const Delivery& delivery) {
   JsonObject json;
   json.set("connector", delivery.to->connector);
   if (!delivery.topic.empty()) json.set("topic", delivery.topic);
   json.set("event_type", delivery.type);
-  json.set_json("fields", data::to_json(data::Value::map(delivery.fields)));
+  add_typed_fields(json, delivery.fields);
   return json;
 }
 
@@ -20,7 +32,7 @@ JsonObject plain_alert(const Alert& alert) {
   JsonObject json;
   json.set("event_type", alert.type);
   json.set("timestamp", format_time(alert.time));
-  if (alert.fields) json.set_json("fields", data::to_json(data::Value::map(*alert.fields)));
+  if (alert.fields) add_typed_fields(json, *alert.fields);
   if (alert.message) {
     json.set("message", *alert.message);
     json.set("severity", alert.severity.text());
@@ -62,7 +74,7 @@ void add_timeline(JsonObject& to, const catalog::MatchRecord* timeline) {
     json.set("event_type", step.type);
     json.set("timestamp", format_time(event.time));
     if (!step.alias.empty()) json.set("step", step.alias);
-    json.set_json("fields", data::to_json(data::Value::map(*event.fields)));
+    add_typed_fields(json, *event.fields);
     events.add(json);
   }
   to.set("timeline", events);
@@ -81,6 +93,7 @@ JsonObject alert_json(const Differing& alert, const Ignored& ignored) {
     value.set("name", each.name);
     if (!each.before.is_missing()) value.set_json("old", data::to_json(each.before));
     if (!each.after.is_missing()) value.set_json("new", data::to_json(each.after));
+    if (const std::string_view type = common_type(each); !type.empty()) value.set("type", type);
     values.add(value);
   }
   json.set("before", plain_alert(*alert.before));

@@ -2,10 +2,12 @@
 
 #include <algorithm>
 #include <bit>
+#include <map>
 
 #include "base/json_writer.h"
 #include "data/text.h"
 #include "data/to_json.h"
+#include "data/value_types.h"
 
 namespace varpulis::engine {
 namespace {
@@ -54,6 +56,32 @@ std::string entry_value_json(const data::Value& value) {
     if (!name.starts_with('#')) object.set_json(name, entry_value_json(each));
   }
   return object.text();
+}
+
+/// The types of the fields in a row, in the events of a match, or in the rows of a window. A field that has several
+/// types is omitted.
+JsonObject entry_types(const data::Map& details) {
+  std::map<std::string_view, std::string_view> found;
+  const auto add = [&found](const data::Value* fields) {
+    if (fields == nullptr || fields->kind() != data::Kind::map) return;
+    for (const auto& [name, value] : fields->as_map().entries()) {
+      if (value.is_absent() || name.starts_with('#')) continue;
+      std::string_view& type = found.try_emplace(name, data::temporal_type(value)).first->second;
+      if (type != data::temporal_type(value)) type = {};
+    }
+  };
+  add(details.find("fields"));
+  if (const data::Value* const events = details.find("events")) {
+    for (const data::Value& event : events->as_array()) add(event.as_map().find("fields"));
+  }
+  if (const data::Value* const rows = details.find("rows")) {
+    for (const data::Value& row : rows->as_array()) add(&row);
+  }
+  JsonObject types;
+  for (const auto& [name, type] : found) {
+    if (!type.empty()) types.set(name, type);
+  }
+  return types;
 }
 
 void cut_page(StatePage& page, std::uint64_t limit) {
@@ -123,6 +151,7 @@ StatePage StatePager::finish() {
     json.set("stream", totals_[kept.part].stream).set("kind", totals_[kept.part].kind);
     json.set_json("key", entry_value_json(kept.key));
     for (const auto& [name, value] : kept.details.entries()) json.set_json(name, entry_value_json(value));
+    if (const JsonObject types = entry_types(kept.details); !types.empty()) json.set("types", types);
     page.entries.push_back({.cursor = cursor, .json = json.text()});
   }
   cut_page(page, query_.limit);

@@ -110,10 +110,14 @@ Result<void> AlertCollector::begin_step(live::Instance& instance) {
 
 void AlertCollector::begin_epoch(const data::Epoch& epoch, live::Instance& instance) {
   if (instance.is_standby()) return;
-  epoch_ = &epoch;
-  first_position_ = epoch.first_position;
   is_history_ = instance.backfill().is_history();
   is_replay_ = instance.intake() == nullptr || !instance.intake()->has_started();
+  begin_epoch(epoch);
+}
+
+void AlertCollector::begin_epoch(const data::Epoch& epoch) {
+  epoch_ = &epoch;
+  first_position_ = epoch.first_position;
   gate_->begin_epoch(first_position_, is_replay_);
 }
 

@@ -66,6 +66,8 @@ class AlertCollector {
   [[nodiscard]] Result<void> begin_step(live::Instance& instance);
   /// `epoch` lives until end_epoch().
   void begin_epoch(const data::Epoch& epoch, live::Instance& instance);
+  /// The same for a run that is not deployed.
+  void begin_epoch(const data::Epoch& epoch);
   void match(const catalog::MatchRecord& record);
   void alert(std::string_view stream, const catalog::AlertOrigin& origin, const catalog::AlertLifecycle& lifecycle,
              std::string_view message);

@@ -7,6 +7,7 @@
 #include "catalog/unknown_position.h"
 #include "data/fingerprint.h"
 #include "data/text.h"
+#include "data/value_types.h"
 
 namespace varpulis::hosting {
 namespace {
@@ -38,6 +39,11 @@ std::string listed_message(const std::string& message) {
   return end == message.size() ? message : message.substr(0, end) + "…";
 }
 
+void add_listed_fields(JsonObject& to, const data::Map& fields) {
+  const std::string json = fields_json(fields).text();
+  if (json.size() <= listed_bytes_max) data::set_types(to.set_json("fields", json), fields);
+}
+
 std::string summary_of(const Finding& finding) {
   const std::size_t events = finding.match   ? finding.match->events.size() + finding.match->left_out
                              : finding.event ? 1
@@ -45,10 +51,8 @@ std::string summary_of(const Finding& finding) {
   JsonObject json = JsonObject().set("severity", finding.level.name()).set("event_count", events);
   if (finding.is_backfill) json.set("backfill", true);
   if (!finding.messages.empty()) json.set("message", listed_message(finding.messages.front()));
-  std::string fields;
-  if (!finding.results.empty()) fields = fields_json(finding.results.front().fields).text();
-  else if (finding.event) fields = fields_json(finding.event->fields).text();
-  if (!fields.empty() && fields.size() <= listed_bytes_max) json.set_json("fields", fields);
+  if (!finding.results.empty()) add_listed_fields(json, finding.results.front().fields);
+  else if (finding.event) add_listed_fields(json, finding.event->fields);
   return json.text();
 }
 

@@ -1,6 +1,7 @@
 #include "hosting/event_text.h"
 
 #include "data/to_json.h"
+#include "data/value_types.h"
 
 namespace varpulis::hosting {
 
@@ -11,7 +12,10 @@ ShownEvent ShownEvent::of(const data::Rows& rows, std::size_t row) {
 }
 
 JsonObject ShownEvent::json() const {
-  return JsonObject().set("event_type", type).set("timestamp", format_time(time)).set("fields", fields_json(fields));
+  JsonObject json;
+  json.set("event_type", type).set("timestamp", format_time(time)).set("fields", fields_json(fields));
+  data::set_types(json, fields);
+  return json;
 }
 
 JsonObject fields_json(const data::Map& fields) {

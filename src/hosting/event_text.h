@@ -14,7 +14,7 @@ struct ShownEvent {
   data::Map fields;
 
   [[nodiscard]] static ShownEvent of(const data::Rows& rows, std::size_t row);
-  /// `{"event_type", "timestamp", "fields"}`
+  /// `{"event_type", "timestamp", "fields", "types"?}`
   [[nodiscard]] JsonObject json() const;
 };
 

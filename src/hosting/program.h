@@ -361,7 +361,8 @@ class Program final : Executor::Task, public std::enable_shared_from_this<Progra
   void fail(const Error& error);
   void tell_start(const Result<void>& result);
   void use(std::shared_ptr<const plan::Plan> plan);
-  void give(Results results);
+  /// `recent`, unless it is empty, replaces the text in results(), which the overview shows.
+  void give(Results results, std::string recent = {});
   void tell(std::string_view text);
   /// Also writes to the log of the process.
   void warn(std::string_view text);

@@ -116,7 +116,8 @@ void Program::give_results() {
   for (Sink::Piece& piece : pieces) {
     for (; request != answered.end() && request->last < piece.call; ++request)
       request->done(std::move(request->answer));
-    give(std::move(piece.results));
+    std::string recent = piece.last_lines_with_types();
+    give(std::move(piece.results), std::move(recent));
   }
   for (; request != answered.end(); ++request) request->done(std::move(request->answer));
 }

@@ -14,6 +14,13 @@ class Program::Sink final : public engine::OutputSink, public catalog::AlertLife
   struct Piece {
     std::uint64_t call = 0;  // as in live::RequestPart; 0: none
     Results results;
+    /// The last rows that may have times or durations, each with the index of its first line.
+    std::vector<std::pair<std::size_t, data::Rows>> temporal = {};
+
+    /// Before the lines of rows [begin, end) are counted.
+    void note_types(const data::Rows& rows, std::size_t begin, std::size_t end);
+    /// The lines that a ResultFeed retains, with `types` after `data`. Empty: no row can have types.
+    [[nodiscard]] std::string last_lines_with_types() const;
   };
 
   explicit Sink(Program& program) : program_(program) {}

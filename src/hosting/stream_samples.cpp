@@ -1,5 +1,6 @@
 #include "hosting/stream_samples.h"
 
+#include "data/value_types.h"
 #include "hosting/event_text.h"
 
 namespace varpulis::hosting {
@@ -14,7 +15,8 @@ std::string sampled_row(ShownEvent event) {
   for (const auto& [name, value] : fields.entries()) {
     data::Map alone;
     alone.set(name, value);
-    const std::string text = fields_json(alone).text();  // its braces count for the comma and the blank before it
+    std::string text = fields_json(alone).text();  // its braces count for the comma and the blank before it
+    if (const JsonObject types = data::types_json(alone); !types.empty()) text += R"(, "types": )" + types.text();
     if (name == "_truncated" || bytes + text.size() > StreamSamples::row_bytes_max) continue;
     bytes += text.size();
     event.fields.set(name, value);

@@ -2,6 +2,7 @@
 
 #include "codec/padding.h"
 #include "data/text.h"
+#include "data/value_types.h"
 #include "server/json_cursor.h"
 
 namespace varpulis::server {
@@ -57,15 +58,24 @@ void append_parsed(std::string& out, std::string line) {
 
 }  // namespace
 
-void append_output_events(std::string& out, std::string_view results) {
+void append_output_events(std::string& out, std::string_view results, std::span<const std::string> type_members) {
   out += '[';
   for (std::string_view separator; !results.empty(); separator = ", ") {
     const std::string_view line = results.substr(0, results.find('\n'));
     results.remove_prefix(std::min(results.size(), line.size() + 1));
     out += separator;
     if (!append_copied(out, line)) append_parsed(out, std::string(line));
+    if (type_members.empty()) continue;
+    if (!type_members.front().empty()) out.insert(out.size() - 1, ", " + type_members.front());
+    type_members = type_members.subspan(1);
   }
   out += ']';
+}
+
+std::string types_member(const data::Map& fields) {
+  const JsonObject types = data::types_json(fields);
+  const std::string_view name = fields.find("types") == nullptr ? "types" : "_types";
+  return types.empty() || fields.find(name) != nullptr ? std::string() : fmt::format(R"("{}": {})", name, types.text());
 }
 
 }  // namespace varpulis::server

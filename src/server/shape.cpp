@@ -79,7 +79,7 @@ class Parser {
   Result<Shape> object() {
     Shape shape{.kind = Shape::Kind::object};
     while (!take('}')) {
-      Shape::Member member{.name = word(), .shape = {}};
+      Shape::Member member{.name = take('*') ? "*" : word(), .shape = {}};  // `*`: members of any name
       if (member.name.empty()) return wrong("a name");
       member.is_optional = take('?');
       if (!take(':')) return wrong("`:`");
@@ -122,6 +122,10 @@ std::string schema_of(const Shape& shape, bool may_be_null) {
       return may_be_null ? fmt::format("{{\"oneOf\": [{}, {{\"type\": \"null\"}}]}}", reference.text()) : reference.text();
     }
     case Shape::Kind::object: break;
+  }
+  if (shape.members.size() == 1 && shape.members.front().name == "*") {
+    schema.set_json("type", type("object", may_be_null));
+    return schema.set_json("additionalProperties", schema_of(shape.members.front().shape, false)).text();
   }
   JsonObject properties;
   JsonList required;
@@ -242,21 +246,22 @@ const std::vector<NamedShape>& named_shapes() {
       {"BacktestCombination", "{values: any, earlier: BacktestScore, later: BacktestScore}",
        "The values of the varied constants by name, and their scores on the training set and the test set."},
       {"DifferingAlert",
-       "{event_type: text, timestamp: time, fields?: any, message?: text, severity?: text, sinks?: [SinkRow], "
-       "partial?: bool, "
-       "before?: {event_type: text, timestamp: time, fields?: any, message?: text, severity?: text, "
+       "{event_type: text, timestamp: time, fields?: any, types?: FieldTypes, message?: text, severity?: text, "
+       "sinks?: [SinkRow], partial?: bool, "
+       "before?: {event_type: text, timestamp: time, fields?: any, types?: FieldTypes, message?: text, severity?: "
+       "text, "
        "sinks?: [SinkRow]}, "
-       "values?: [{name: text, old?: any, new?: any}], "
+       R"(values?: [{name: text, old?: any, new?: any, type?: "time" | "duration"}], )"
        "cause: {changes: [{declaration: text, file: text, line: int, old: text, new: text}], proved: bool, "
        "conditions: [{condition: text, found: text}], text?: text}, "
-       "timeline: [{position?: int, event_type: text, timestamp: time, step?: text, fields: any}], "
+       "timeline: [{position?: int, event_type: text, timestamp: time, step?: text, fields: any, types?: FieldTypes}], "
        "events_left_out?: int}",
        "An output, `.alert` message or set of sink rows that differs between two versions of a program. `changes` "
        "lists the program changes that "
        "cause the difference; if `proved` is false, only some of them may be responsible. `conditions` lists the "
        "conditions that failed in the "
        "version without the result. `partial` means that only the listed effects of the row were gained or lost."},
-      {"SinkRow", "{connector: text, topic?: text, event_type: text, fields: any}",
+      {"SinkRow", "{connector: text, topic?: text, event_type: text, fields: any, types?: FieldTypes}",
        "A row that `.to` or `.alert` would send. The `connector` of a webhook is its host."},
       {"PlaygroundExample", "{id: text, name: text, description: text, category: text, vpl?: text, events?: text}",
        "An example program."},
@@ -273,6 +278,16 @@ const std::vector<NamedShape>& named_shapes() {
        "The plan and progress of a restore. `created_at` and `release` describe the backup."},
       {"OutputEvent", "{event_type: text, timestamp: time, fields: any}",
        "A result. Its fields appear both in `fields` and at the top level."},
+      {"FieldTypes", R"({*: "time" | "duration"})",
+       "The fields that hold a time or a duration, or an array of these, by name. Their values are integers: "
+       "nanoseconds since 1970, or the length in nanoseconds. Omitted if there are no such fields."},
+      {"SandboxResult", "{event_type: text, timestamp: time, fields: any, types?: FieldTypes, _types?: FieldTypes}",
+       "A result. Its fields appear both in `fields` and at the top level. `_types` replaces `types` if a field has "
+       "that name."},
+      {"PreviewAlert",
+       "{rule: text, timestamp: time, severity: AlertSeverity, key?: text, message?: text, fields?: any, "
+       "types?: FieldTypes, event_count: int}",
+       "An alert that a deployed pipeline would store. The members are those of StoredAlert."},
       {"Checkpoint", "{version?: int, state: text}",
        "A snapshot of a pipeline's state, which can be restored later or into another pipeline."},
       {"Sums",
@@ -283,10 +298,10 @@ const std::vector<NamedShape>& named_shapes() {
        "`refused_rows` permanently rejected rows, and `bad_records` records that could not be parsed. `dead_letters` "
        "counts the rejected rows and "
        "bad records, including those of earlier runs, that have not been replayed or deleted."},
-      {"Alert", "{stream: text, timestamp: time, message: text, severity?: text, fields?: any}",
+      {"Alert", "{stream: text, timestamp: time, message: text, severity?: text, fields?: any, types?: FieldTypes}",
        "An `.alert` message, with the fields of the related result if they are known."},
       {"StoredAlert",
-       R"({id: text, pipeline_id: text, pipeline: text, version: int, rule: text, timestamp: time, stored_at: time, severity: AlertSeverity, key?: text, message?: text, fields?: any, event_count: int, backfill?: bool, state: AlertState, silenced: bool, group: text, acknowledged?: AlertAction, resolved?: AlertAction})",
+       R"({id: text, pipeline_id: text, pipeline: text, version: int, rule: text, timestamp: time, stored_at: time, severity: AlertSeverity, key?: text, message?: text, fields?: any, types?: FieldTypes, event_count: int, backfill?: bool, state: AlertState, silenced: bool, group: text, acknowledged?: AlertAction, resolved?: AlertAction})",
        "An `.alert` message, or a match that produced output. `version` is the pipeline version and `key` the "
        "partition key. `severity` comes "
        "from the `.alert` argument, or else from the row's `severity` field (default: medium). `fields` comes from the "
@@ -308,7 +323,7 @@ const std::vector<NamedShape>& named_shapes() {
        "expires_at: time, pending_workers?: int}",
        "A period in which alerts are not sent. On creation, `pending_workers` counts the workers that have not "
        "confirmed it."},
-      {"PlainEvent", "{event_type: text, timestamp: time, fields: any}", "An event or a result."},
+      {"PlainEvent", "{event_type: text, timestamp: time, fields: any, types?: FieldTypes}", "An event or a result."},
       {"HealthLevel", R"("inactive" | "ok" | "unknown" | "warning" | "critical")",
        "The level of the worst issue. Without issues it is `ok`, or `inactive` if nothing is supposed to run."},
       {"HealthIssue",

@@ -26,7 +26,7 @@ void Trials::leave_place(const std::string& owner, std::size_t bytes) {
 bool Trials::ask(const std::string& owner, std::string request, std::function<void(const Result<std::string>&)> done) {
   if (!take_place(owner, request.size())) return false;
   runs_.add(owner, [this, owner, request = std::move(request), done = std::move(done)] {
-    constexpr std::size_t answer_bytes_max = std::size_t{32} << 20U;
+    constexpr std::size_t answer_bytes_max = std::size_t{80} << 20U;
     const std::int64_t end = clock_.now() + time_max;
     const Result<std::string> answer = os::output_of({.program = program_,
                                                       .arguments = {argument_},

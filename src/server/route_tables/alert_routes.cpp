@@ -32,7 +32,7 @@ constexpr Route alert_route_table[] = {
          "text, "
          "within_ms?: int, deadline?: time, timed_out: bool, steps: [{name: text, event_type: text, condition?: text, "
          "absent: bool, repeats: bool}]}, events: [{position: int, timestamp: time, event_type: text, step?: int, "
-         "fields: any}], left_out: int}",
+         "fields: any, types?: FieldTypes}], left_out: int}",
      .handle = &show_alert},
     {.method = "POST",
      .path = "/api/v1/alerts/{id}/acknowledge",

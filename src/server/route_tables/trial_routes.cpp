@@ -32,11 +32,15 @@ constexpr Route trial_table[] = {
                 "alerts. `error` explains why a "
                 "valid program could not run, for example because it uses `.enrich`. In all sandbox routes, "
                 "`events` can be a binary file as a data URL: `data:application/octet-stream;base64,...`."
-                " The program reads the files that were uploaded with `pipeline`, in its `version`.",
+                " The program reads the files that were uploaded with `pipeline`, in its `version`. `alerts` has the "
+                "`.alert` messages. `stored_alerts` has the first `limit` alerts that a deployment would store, which "
+                "include matches without `.alert`. Each list also ends at 4 MB; with a `limit` above 10,000, "
+                "`results` ends at 24 MB, counting each field once.",
      .query = "{pipeline?: text, version?: count}",
      .takes = R"({source: text, events?: text, format?: "jsonl" | "csv" | "evt", event_type?: text, )"
-              "limit?: count(10000)}",
-     .gives = "{ok: bool, diagnostics: [Diagnostic], error?: text, events: int, results: [OutputEvent], "
+              "limit?: count(100000)}",
+     .gives = "{ok: bool, diagnostics: [Diagnostic], error?: text, events: int, results: [SandboxResult], "
+              "stored_alerts: [PreviewAlert], stored_alert_count: int, "
               "result_count: int, alerts: [Alert], alert_count: int, streams: [{name: text, rows_in: int, "
               "rows_out: int, results: int}], bad_records: [{line: int, cause: text}], bad_record_count: int, "
               "operators: [{stream: text, text: text, rows_in: int, rows_out: int}], event_types: [text], "

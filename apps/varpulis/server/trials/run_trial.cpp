@@ -1,4 +1,5 @@
 #include "apps/options/absent_types.h"
+#include "apps/varpulis/server/trials/preview_results.h"
 #include "apps/varpulis/server/trials/trial_kinds.h"
 #include "engine/loss_report.h"
 #include "input/ordering.h"
@@ -9,7 +10,7 @@ namespace varpulis::app {
 namespace {
 
 struct TriedRun {
-  TrialResults results;
+  PreviewResults results;
   TrialBadRecords bad_records = {};
   engine::Statistics statistics = {};
   std::vector<std::string> notes = {};
@@ -17,12 +18,14 @@ struct TriedRun {
 };
 
 Result<void> run_tried(const Trial& trial, const std::shared_ptr<const plan::Plan>& plan, TriedRun& run) {
+  run.results.collector().use(plan);
   engine::Engine engine(plan, {}, run.results);
   run.statistics = engine.statistics();
   const codec::ReaderOptions input = trial.input(*plan, run.bad_records);
   if (input.text.value_or("").empty()) return {};
   VARPULIS_TRY(const std::unique_ptr<codec::EventReader> reader, codec::open_ordered_reader(input));
-  VARPULIS_TRY(run.event_types, run_through(engine, *plan, *reader));
+  const auto begin_epoch = [&run](const data::Epoch& epoch) { run.results.collector().begin_epoch(epoch); };
+  VARPULIS_TRY(run.event_types, run_through(engine, *plan, *reader, begin_epoch));
   run.statistics = engine.statistics();
   for (const codec::Finding& finding : reader->findings()) run.notes.push_back(finding.text);
   for (const auto& more :
@@ -57,15 +60,18 @@ JsonList tried_operators(const engine::Statistics& statistics) {
 }  // namespace
 
 Result<TrialAnswer> try_run(const Trial& trial) {
-  constexpr std::int64_t listed_default = 1'000;
+  constexpr std::int64_t listed_default = 1'000, long_list = 10'000;
+  constexpr std::size_t long_list_bytes_max = std::size_t{24} << 20U;
   VARPULIS_TRY(const std::optional<std::int64_t> limit, trial.body.number_if_given("limit"));
-  const engine::Compilation compilation = trial.compile_to_run();
-  TriedRun run{.results = TrialResults(static_cast<std::uint64_t>(limit.value_or(listed_default)))};
+  const engine::Compilation compilation = trial.compile_to_run(true);
+  const std::int64_t listed_max = limit.value_or(listed_default);
+  TriedRun run{.results = PreviewResults(static_cast<std::uint64_t>(listed_max),
+                                         listed_max > long_list ? long_list_bytes_max : TrialResults::bytes_max)};
   Result<void> done = compilation.plan ? check_triable(*compilation.plan) : Result<void>();
   if (done && compilation.plan) done = run_tried(trial, compilation.plan, run);
 
   std::string results;
-  server::append_output_events(results, run.results.lines);
+  server::append_output_events(results, run.results.lines, run.results.type_members);
   JsonObject answer;
   answer.set("ok", compilation.plan != nullptr && done.ok());
   answer.set_json("diagnostics", vpl::render_json(compilation.diagnostics, compilation.sources));
@@ -75,6 +81,8 @@ Result<TrialAnswer> try_run(const Trial& trial) {
       .set("result_count", run.results.result_count)
       .set("alerts", run.results.alerts)
       .set("alert_count", run.results.alert_count)
+      .set("stored_alerts", run.results.store().listed)
+      .set("stored_alert_count", run.results.store().count)
       .set("streams", tried_streams(run.statistics))
       .set("operators", tried_operators(run.statistics))
       .set("event_types", JsonList::of(run.event_types))

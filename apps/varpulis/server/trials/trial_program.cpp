@@ -2,9 +2,12 @@
 
 #include "base/base64.h"
 #include "data/epoch_builder.h"
+#include "data/value_types.h"
 #include "engine/attached_outside.h"
 #include "engine/epoch_size.h"
+#include "hosting/alerts.h"
 #include "live/input_declarations.h"
+#include "server/output_events.h"
 #include "server/trials.h"
 #include "vpl/render_json.h"
 #include "vpl/render_text.h"
@@ -16,14 +19,19 @@ sema::Outside Trial::outside() const {
   return engine::with_attached_files(server::outside_of_trial(files), running ? *running : std::string());
 }
 
-engine::Compilation Trial::compile(const std::string& text, sema::Purpose purpose, bool input_ends) const {
-  return engine::compile(
-      std::string(program_name), text, catalog,
-      {.purpose = purpose, .input_ends = input_ends, .read_file = &refuse_file, .outside = outside()});
+engine::Compilation Trial::compile(const std::string& text, sema::Purpose purpose, bool input_ends,
+                                   bool records_matches) const {
+  return engine::compile(std::string(program_name), text, catalog,
+                         {.purpose = purpose,
+                          .input_ends = input_ends,
+                          .read_file = &refuse_file,
+                          .outside = outside(),
+                          .records_matches = records_matches,
+                          .recorded_events_max = hosting::alert_events_max});
 }
 
-engine::Compilation Trial::compile_to_run() const {
-  engine::Compilation compilation = compile(source, sema::Purpose::simulate);
+engine::Compilation Trial::compile_to_run(bool records_matches) const {
+  engine::Compilation compilation = compile(source, sema::Purpose::simulate, true, records_matches);
   if (compilation.plan) return compilation;
   engine::Compilation checked = compile(source, sema::Purpose::check);
   if (checked.plan && !checked.plan->lookups.empty()) return checked;
@@ -91,9 +99,15 @@ std::string TrialBadRecords::note(std::uint64_t skipped) const {
 }
 
 void TrialResults::output(const data::Rows& rows, std::size_t begin, std::size_t count) {
+  const bool has_types = data::may_have_temporal_types(*rows.batch);
   std::size_t listed = 0;
-  for (; listed < count && result_count + listed < listed_max_ && lines.size() < bytes_max; ++listed)
+  for (; listed < count && result_count + listed < listed_max_ && lines.size() + type_bytes_ < result_bytes_max_;
+       ++listed) {
     writer_->write(rows, begin + listed, 1, lines);
+    type_members.push_back(has_types ? server::types_member(data::row_as_map(*rows.batch, rows.row(begin + listed)))
+                                     : std::string());
+    type_bytes_ += type_members.back().size();
+  }
   if (listed < count) is_cut = true;
   result_count += count;
 }
@@ -115,13 +129,16 @@ void TrialResults::warning(std::string_view stream, std::string_view message) {
   warnings.push_back(fmt::format("{}: {}", stream, message));
 }
 
-Result<std::vector<std::string>> run_through(engine::Engine& engine, const plan::Plan& plan,
-                                             codec::EventReader& reader) {
+Result<std::vector<std::string>> run_through(engine::Engine& engine, const plan::Plan& plan, codec::EventReader& reader,
+                                             const std::function<void(const data::Epoch&)>& before_epoch) {
   constexpr std::size_t positions_max = 1024;
   data::EpochBuilder builder(engine.projection());
   for (bool goes_on = true; goes_on;) {
     VARPULIS_TRY(goes_on, reader.read(builder, std::min(positions_max, engine::epoch_events_max(plan))));
-    if (builder.positions() > 0) engine.feed(builder.finish());
+    if (builder.positions() == 0) continue;
+    const data::Epoch& epoch = builder.finish();
+    if (before_epoch) before_epoch(epoch);
+    engine.feed(epoch);
   }
   engine.finish();
   return builder.types_occurred();

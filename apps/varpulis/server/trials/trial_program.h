@@ -1,5 +1,6 @@
 #pragma once
 // The program of a trial, and how it is run over the events that came with it.
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -24,10 +25,10 @@ struct Trial {
 
   /// The files of the tenant, and those uploaded with the pipeline that the request is about.
   [[nodiscard]] sema::Outside outside() const;
-  [[nodiscard]] engine::Compilation compile(const std::string& text, sema::Purpose purpose,
-                                            bool input_ends = true) const;
+  [[nodiscard]] engine::Compilation compile(const std::string& text, sema::Purpose purpose, bool input_ends = true,
+                                            bool records_matches = false) const;
   /// `source`, for check_triable(): of a program with lookups it is not told what those lack in this process.
-  [[nodiscard]] engine::Compilation compile_to_run() const;
+  [[nodiscard]] engine::Compilation compile_to_run(bool records_matches = false) const;
   /// Empty: the client has not said it.
   [[nodiscard]] std::string given(std::string_view name) const;
   /// The events of the client. `bad_records` outlives the reader.
@@ -60,32 +61,39 @@ struct TrialBadRecords final : codec::BadRecords {
 };
 
 /// What leaves a program, as long as there is room for it.
-class TrialResults final : public engine::SilentSink {
+class TrialResults : public engine::SilentSink {
  public:
-  static constexpr std::size_t bytes_max = std::size_t{4} << 20U;  // of results, and of alerts
+  static constexpr std::size_t bytes_max = std::size_t{4} << 20U;  // of alerts, and by default of results
 
-  explicit TrialResults(std::uint64_t listed_max) : listed_max_(listed_max) {}
+  explicit TrialResults(std::uint64_t listed_max, std::size_t result_bytes_max = bytes_max)
+      : listed_max_(listed_max), result_bytes_max_(result_bytes_max) {}
 
   void output(const data::Rows& rows, std::size_t begin, std::size_t count) override;
   void alert_origin(const catalog::AlertOrigin& origin) override { next_alert_ = origin; }
   void alert(std::string_view stream, std::string_view message, std::string_view webhook) override;
   void warning(std::string_view stream, std::string_view message) override;
 
-  std::string lines;  // as server::append_output_events() takes them
+  std::string lines;                      // as server::append_output_events() takes them
+  std::vector<std::string> type_members;  // likewise
   JsonList alerts;
   std::vector<std::string> warnings;
   std::uint64_t result_count = 0, alert_count = 0;
   bool is_cut = false;
 
+ protected:
+  [[nodiscard]] const catalog::AlertOrigin& next_alert() const { return next_alert_; }
+
  private:
   const std::uint64_t listed_max_;
-  std::size_t alert_bytes_ = 0;
+  const std::size_t result_bytes_max_;
+  std::size_t type_bytes_ = 0, alert_bytes_ = 0;
   catalog::AlertOrigin next_alert_;
   std::unique_ptr<codec::OutputWriter> writer_ = codec::make_nested_json_writer();
 };
 
 /// Feeds all events and ends the input. Gives the types that occurred.
-[[nodiscard]] Result<std::vector<std::string>> run_through(engine::Engine& engine, const plan::Plan& plan,
-                                                           codec::EventReader& reader);
+[[nodiscard]] Result<std::vector<std::string>> run_through(
+    engine::Engine& engine, const plan::Plan& plan, codec::EventReader& reader,
+    const std::function<void(const data::Epoch&)>& before_epoch = {});
 
 }  // namespace varpulis::app
