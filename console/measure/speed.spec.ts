@@ -3,6 +3,7 @@ import { loadavg } from 'node:os';
 import type { Locator } from '@playwright/test';
 import { expect, test } from '../tests/fixture';
 import { bytesLoaded, hot, reading } from '../tests/fixture/plant';
+import { manyRows, manySource, trySample } from '../tests/results';
 
 const stored = 100_000;
 const batch = 2000;
@@ -100,5 +101,43 @@ test('size and speed', async ({ page, context, north, signIn }) => {
     rule.getByRole('button', { name: 'Acknowledge' }),
     rule.getByText('100,000 acknowledged'),
   );
+  console.log(`load of the machine in the last minute: ${loadavg()[0].toFixed(1)}`);
+});
+
+test('a table of 100,000 results', async ({ page, north, signIn }) => {
+  await signIn(north.key, '/rules/new');
+  const results = await trySample(page, manySource, manyRows());
+  const button = (name: string) => results.getByRole('button', { name, exact: true });
+  await button('Load all').waitFor();
+  const begun = performance.now();
+  await button('Load all').click();
+  await results.getByText('100,000 rows').waitFor();
+  console.log(`running and loading all results: ${(performance.now() - begun).toFixed(0)} ms`);
+
+  /** From the click until the next frame is drawn. */
+  const time = async (what: string, control: Locator) => {
+    const ms = await control.evaluate(async (element: HTMLElement) => {
+      const start = performance.now();
+      element.click();
+      await new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)));
+      return performance.now() - start;
+    });
+    console.log(`${what}: ${ms.toFixed(0)} ms`);
+  };
+  for (const name of ['third', 'sensor', 'at', 'Time']) await time(`sorting by ${name}`, button(name));
+  const times = await results.locator('[data-test=result-rows]').evaluate(async (element, count) => {
+    const ends = [await new Promise(requestAnimationFrame)];
+    while (ends.length <= count) {
+      element.scrollTop += element.scrollHeight / count;
+      ends.push(await new Promise(requestAnimationFrame));
+    }
+    return ends.slice(1).map((end, index) => end - ends[index]);
+  }, frames);
+  console.log(`${frames} frames from the first result to the last: ${spread(times)}`);
+  // The first click also loads the code of the chart.
+  await button('Chart').click();
+  await results.locator('[data-test=series]').waitFor({ state: 'attached' });
+  await button('Chart').click();
+  await time('drawing the chart', button('Chart'));
   console.log(`load of the machine in the last minute: ${loadavg()[0].toFixed(1)}`);
 });

@@ -1,5 +1,5 @@
 import { expect, test } from '@playwright/test';
-import { collectPages, csvCell, csvText, exportRowsMax, fieldColumns } from '../src/controls/csv';
+import { collectPages, csvCell, csvText, exportRowsMax } from '../src/controls/csv';
 
 test('formulas become text, and numbers stay numbers', () => {
   for (const formula of ['=1+1', '+1', '-1+1', '@SUM(A1)', '  =1', '＝1']) expect(csvCell(formula)).toBe(`'${formula}`);
@@ -18,8 +18,8 @@ test('formulas become text, and numbers stay numbers', () => {
 });
 
 test('headers are escaped, and missing fields are empty', () => {
-  const rows: { fields: unknown }[] = [{ fields: { '=a': 'x,"y"' } }, { fields: { constructor: [1, 2] } }];
-  expect(csvText(fieldColumns(rows), rows)).toBe(`\ufeff'=a,constructor\r\n"x,""y""",\r\n,"[1,2]"\r\n`);
+  const columns = ['=a', 'b'].map((name) => ({ name, title: name }));
+  expect(csvText(columns, [{ '=a': 'x,"y"' }, { b: [1, 2] }])).toBe(`\ufeff'=a,b\r\n"x,""y""",\r\n,"[1,2]"\r\n`);
 });
 
 test('an export is truncated only above its limit', async () => {

@@ -32,8 +32,8 @@ test('tables export all rows of their filter, or say that they do not', async ({
     await north.send(id, Array(10_001).fill({ event_type: 'T', fields: { note: '=1+1' } }));
     await page.goto(`/console/replay?pipeline=${id}`);
     const { name, lines } = await exported(main);
-    expect(name).toBe('results-partial.csv');
-    expect(lines[1]).toMatch(/Z,Notes,,,'=1\+1,-1$/);
+    expect(name).toBe('Notes-partial.csv');
+    expect(lines[1]).toMatch(/Z,'=1\+1,-1$/);
     await expect(main.getByText('Partial export: the file contains only 10,000 rows')).toBeVisible();
     await check();
   });

@@ -16,7 +16,7 @@ defineProps<{ event: TakenEvent; isChosen?: boolean; withType?: boolean }>();
       <Moment :time="event.timestamp" precise />
       <span v-if="event.ms > 0" class="muted">+{{ formatDuration(event.ms) }}</span>
     </p>
-    <Fields :fields="event.fields" class="values" />
+    <Fields :fields="event.fields" :types="event.types" class="values" />
   </li>
 </template>
 

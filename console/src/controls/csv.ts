@@ -1,5 +1,5 @@
 // CSV as in RFC 4180, safe to open in a spreadsheet.
-import { membersOf, textOf } from '../api/json';
+import { textOf } from '../api/json';
 
 export interface CsvColumn<Row> {
   name: string;
@@ -26,16 +26,6 @@ export function csvText<Row>(columns: readonly CsvColumn<Row>[], rows: readonly 
     columns.map((column) => (column.value ? column.value(row) : (row as Record<string, unknown>)[column.name]));
   const lines = [columns.map(({ title }) => title), ...rows.map(cells)];
   return `\ufeff${lines.map((line) => `${line.map(csvCell).join(',')}\r\n`).join('')}`;
-}
-
-/** One column for each field name in the rows. */
-export function fieldColumns<Row extends { fields?: unknown }>(rows: readonly Row[]): CsvColumn<Row>[] {
-  const names = new Set(rows.flatMap(({ fields }) => membersOf(fields).map(([name]) => name)));
-  return [...names].map((name) => ({
-    name,
-    title: name,
-    value: ({ fields }) => Object.getOwnPropertyDescriptor(fields ?? {}, name)?.value,
-  }));
 }
 
 export const exportRowsMax = 100_000;

@@ -1,5 +1,5 @@
 // Field values for display. The API sends times and durations as integer nanoseconds, and names them in `types`.
-import { textOf } from '../api/json';
+import { membersOf, textOf } from '../api/json';
 import { formatDuration, formatNumber } from './numbers';
 import { formatTime } from './time';
 
@@ -18,10 +18,12 @@ function nanosecondsOf(value: unknown): bigint | undefined {
 /** Rounds down, also before 1970. */
 const millisecondsOf = (ns: bigint) => Number((ns < 0n ? ns - 999_999n : ns) / 1_000_000n);
 
+const formatInstant = (ms: number) => formatTime(ms, { dated: true, precise: ms % 1000 !== 0 });
+
 function formatNanoseconds(ns: bigint, type: ValueType): string {
-  const ms = millisecondsOf(ns);
-  if (type === 'time') return formatTime(ms, { dated: true, precise: ms % 1000 !== 0 });
-  if (ns <= 0n || ms > 0) return formatDuration(Number(ns) / 1e6);
+  if (type === 'time') return formatInstant(millisecondsOf(ns));
+  if (ns < 0n) return `−${formatNanoseconds(-ns, type)}`;
+  if (ns === 0n || ns >= 1_000_000n) return formatDuration(Number(ns) / 1e6);
   return ns < 1000n ? `${ns}\u00a0ns` : `${formatNumber(Number(ns) / 1000)}\u00a0µs`;
 }
 
@@ -36,17 +38,31 @@ export function formatValue(value: unknown, type?: ValueType): string {
   if (type && Array.isArray(value)) return `[${value.map((each) => formatValue(each, type)).join(', ')}]`;
   const ns = type && nanosecondsOf(value);
   if (type && ns !== undefined) return formatNanoseconds(ns, type);
-  if (typeof value === 'string') return value;
+  // Event times, and the times in a pipeline's state, are RFC 3339.
+  if (typeof value === 'string')
+    return type === 'time' && !Number.isNaN(Date.parse(value)) ? formatInstant(Date.parse(value)) : value;
   if (typeof value === 'number') return String(rounded(value)).replace('.', formatNumber(0.5).charAt(1));
   return JSON.stringify(value, (_name, each) => (typeof each === 'number' ? rounded(each) : each)) ?? '';
 }
 
-/** Without loss: a time in RFC 3339, a duration in nanoseconds, and a number with all its digits. */
-export function exactValue(value: unknown, type?: ValueType): string {
-  if (type && Array.isArray(value)) return `[${value.map((each) => exactValue(each, type)).join(', ')}]`;
+/** `machine: press, since: 2026-03-01 14:05:09 CET` */
+export const formatFields = (fields: unknown, types?: ValueTypes | null): string =>
+  membersOf(fields)
+    .map(([name, value]) => `${name}: ${formatValue(value, typeOf(types, name))}`)
+    .join(', ');
+
+function exactSeconds(ns: bigint): string {
+  if (ns < 0n) return `-${exactSeconds(-ns)}`;
+  const fraction = `.${String(ns % 1_000_000_000n).padStart(9, '0')}`.replace(/\.?0*$/, '');
+  return `${ns / 1_000_000_000n}${fraction}`;
+}
+
+/** Without loss: a time in RFC 3339, a duration in seconds, and a number with all its digits. */
+export function exactValue(value: unknown, type?: ValueType, secondsUnit = '\u00a0s'): string {
+  if (type && Array.isArray(value)) return `[${value.map((each) => exactValue(each, type, secondsUnit)).join(', ')}]`;
   const ns = type && nanosecondsOf(value);
   if (ns === undefined) return textOf(value);
-  if (type === 'duration') return `${ns}ns`;
+  if (type === 'duration') return exactSeconds(ns) + secondsUnit;
   const ms = millisecondsOf(ns);
   const belowMs = String(ns - BigInt(ms) * 1_000_000n).padStart(6, '0');
   return `${`${new Date(ms).toISOString().slice(0, -1)}${belowMs}`.replace(/\.?(000)+$/, '')}Z`;

@@ -4,11 +4,13 @@ import { computed } from 'vue';
 import { request } from '@/api/client';
 import { membersOf, textOf } from '@/api/json';
 import { useLivePipeline } from '@/api/live';
+import ResultTables from '@/controls/results/ResultTables.vue';
 import Command from '@/frame/components/Command.vue';
 import Words from '@/frame/components/Words.vue';
 import { useSession } from '@/frame/session';
 import { t } from '@/frame/texts';
 import { formatTime } from '@/frame/time';
+import type { ValueTypes } from '@/frame/values';
 import Figures from './Figures.vue';
 
 const props = defineProps<{ id: string }>();
@@ -49,12 +51,11 @@ const tables = computed(() => ({
     retries: row.retries,
     state: row.trouble ?? state(row.state),
   })),
-  results: ((all.value?.program.results ?? []) as Record<string, unknown>[]).map((row) => ({
-    time: time(row.timestamp),
-    event: row.event_type,
-    fields: pairs(row.data),
-  })),
 }));
+type Line = { event_type: string; timestamp: string; data: unknown; types?: ValueTypes };
+const results = computed(() =>
+  ((all.value?.program.results ?? []) as Line[]).map(({ data, ...rest }) => ({ ...rest, fields: data })),
+);
 const firstEvent = computed(() =>
   request('post', '/api/v1/pipelines/{id}/events', {
     path: { id: props.id },
@@ -77,6 +78,10 @@ const firstEvent = computed(() =>
       <p v-if="all.pagination.has_more" class="muted">
         {{ t('shift.details.someStreams', { shown: all.streams.length, total: all.pagination.total }) }}
       </p>
+      <div v-if="results.length">
+        <h4>{{ t('shift.details.results') }}</h4>
+        <ResultTables :results="results" :partial="all.program.sums.results > results.length" />
+      </div>
       <p v-if="all.program.sums.dead_letters"><Words :text="t('shift.details.deadLetters', { id })" /></p>
       <div v-if="all.notes.length">
         <h4>{{ t('shift.details.notes') }}</h4>

@@ -1,53 +1,33 @@
-<!-- Results and alerts of a trial, some at a time. -->
+<!-- The alerts and results of a sandbox run, as tables. -->
 <script setup lang="ts">
-import { computed, ref } from 'vue';
-import { fieldColumns } from '@/controls/csv';
-import ExportButton from '@/controls/ExportButton.vue';
-import Badge from '@/frame/components/Badge.vue';
-import Fields from '@/frame/components/Fields.vue';
-import Moment from '@/frame/components/Moment.vue';
+import { computed } from 'vue';
+import ResultTable from '@/controls/results/ResultTable.vue';
+import ResultTables from '@/controls/results/ResultTables.vue';
 import { t } from '@/frame/texts';
-import type { Output } from './outputs';
+import type { Outputs } from './outputs';
 
-const props = defineProps<{ outputs: Output[]; partial?: boolean }>();
-const columns = computed(() => [
-  { name: 'timestamp', title: t('controls.export.columns.time') },
-  { name: 'name', title: t('rules.stream') },
-  { name: 'message', title: t('controls.export.columns.message') },
-  { name: 'severity', title: t('controls.export.columns.severity') },
-  ...fieldColumns(props.outputs),
-]);
-const shown = ref(20);
+const props = defineProps<{ outputs: Outputs; partial?: boolean }>();
+const alerts = computed(() => {
+  const [message, severity] = [t('controls.export.columns.message'), t('controls.export.columns.severity')];
+  const [rule, key] = [t('rules.results.rule'), t('rules.results.key')];
+  return props.outputs.alerts.map((alert) => ({
+    timestamp: alert.timestamp,
+    fields: {
+      ...(alert.message ? { [message]: alert.message } : {}),
+      [severity]: alert.severity,
+      [rule]: alert.rule,
+      ...(alert.key ? { [key]: alert.key } : {}),
+    },
+  }));
+});
 </script>
 
 <template>
-  <div v-if="outputs.length">
-    <ul>
-      <li v-for="(output, index) in outputs.slice(0, shown)" :key="index" class="row">
-        <Moment :time="output.timestamp" class="muted" />
-        <strong>{{ output.name }}</strong>
-        <template v-if="output.message !== undefined">
-          <Badge tone="warning">{{ t('rules.results.alert') }}</Badge>
-          <span>{{ output.message }}</span>
-          <code v-if="output.severity">{{ output.severity }}</code>
-        </template>
-        <Fields v-else :fields="output.fields" />
-      </li>
-    </ul>
-    <v-btn v-if="outputs.length > shown" variant="text" size="small" color="primary" @click="shown += 200">
-      {{ t('rules.results.more', { count: outputs.length - shown }) }}
-    </v-btn>
-    <ExportButton name="results" :columns="columns" :rows="outputs" :partial="partial" />
-  </div>
+  <ResultTable
+    v-if="alerts.length"
+    :name="t('rules.results.alertTable')"
+    :rows="alerts"
+    :partial="partial || outputs.hasMoreAlerts"
+  />
+  <ResultTables :results="outputs.results" :partial="partial" />
 </template>
-
-<style scoped>
-li {
-  align-items: baseline;
-  gap: 2px 10px;
-  padding: 6px 0;
-  border-top: 1px solid var(--line);
-  font-size: 0.875rem;
-  overflow-wrap: anywhere;
-}
-</style>

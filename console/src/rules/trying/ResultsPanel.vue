@@ -1,14 +1,15 @@
 <!-- What the program in the editor makes of the sample, anew whenever the author pauses. -->
 <script setup lang="ts">
-import { computed } from 'vue';
+import { computed, ref, watch } from 'vue';
 import { request } from '@/api/client';
 import ExportButton from '@/controls/ExportButton.vue';
 import Empty from '@/frame/components/Empty.vue';
 import Panel from '@/frame/components/Panel.vue';
+import Words from '@/frame/components/Words.vue';
 import { formatNumber } from '@/frame/numbers';
 import { t } from '@/frame/texts';
 import OutputList from './OutputList.vue';
-import { outputsOf } from './outputs';
+import { isIncomplete, outputsOf } from './outputs';
 import RunSummary from './RunSummary.vue';
 import type { Sample } from './sample';
 import StoppedRows from './StoppedRows.vue';
@@ -17,10 +18,17 @@ import { useUploads } from './uploads';
 
 const props = defineProps<{ source: string; sample?: Sample }>();
 const uploads = useUploads();
+/** While the author types, the server's default of 1,000 results applies. */
+const limit = ref<number>();
+const resultsMax = 100_000;
+watch([() => props.source, () => props.sample], () => (limit.value = undefined), { flush: 'sync' });
 const run = useTrial(() =>
-  request('post', '/api/v1/sandbox/run', { query: uploads(), body: { source: props.source, ...props.sample } }),
+  request('post', '/api/v1/sandbox/run', {
+    query: uploads(),
+    body: { source: props.source, ...props.sample, limit: limit.value },
+  }),
 );
-const outputs = computed(() => (run.data ? outputsOf(run.data) : []));
+const outputs = computed(() => run.data && outputsOf(run.data));
 const columns = computed(() => [
   { name: 'name', title: t('rules.stream') },
   { name: 'rows_in', title: t('rules.results.in') },
@@ -35,14 +43,24 @@ const columns = computed(() => [
     </template>
     <Empty v-if="!sample && run.data?.ok" :text="t('rules.results.noSample')" />
     <div v-else-if="run.data" class="stack">
-      <RunSummary :run="run.data" />
+      <RunSummary :run="run.data">
+        <template v-if="isIncomplete(run.data)">
+          <p v-if="limit && !run.loading" class="muted"><Words :text="t('rules.results.limits')" /></p>
+          <div v-else>
+            <v-btn variant="tonal" size="small" :aria-busy="!!limit" @click="limit = resultsMax">
+              {{ t(limit ? 'frame.loading' : 'rules.results.loadAll') }}
+            </v-btn>
+          </div>
+        </template>
+      </RunSummary>
       <template v-if="run.data.ok">
         <StoppedRows
-          v-if="sample && !outputs.length && !run.loading"
+          v-if="sample && !run.data.result_count && !run.data.stored_alert_count && !run.loading"
           :run="run.data"
           :source="source"
           :sample="sample"
         />
+        <OutputList :outputs="outputs!" :partial="run.data.results.length < run.data.result_count" />
         <v-table>
           <thead>
             <tr>
@@ -60,7 +78,6 @@ const columns = computed(() => [
           </tbody>
         </v-table>
         <ExportButton name="streams" class="mt-n3" :columns="columns" :rows="run.data.streams" />
-        <OutputList :outputs="outputs" :partial="run.data.truncated" />
         <p class="muted">{{ t('rules.results.fromEmpty') }}</p>
       </template>
     </div>

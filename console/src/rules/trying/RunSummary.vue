@@ -4,6 +4,7 @@ import { computed } from 'vue';
 import Words from '@/frame/components/Words.vue';
 import { t } from '@/frame/texts';
 import BadRecords from './BadRecords.vue';
+import { isIncomplete } from './outputs';
 import type { Run } from './trial';
 
 const props = defineProps<{ run: Run }>();
@@ -21,11 +22,14 @@ const mistake = computed(() => props.run.diagnostics.find(({ severity }) => seve
         t('rules.results.summary', {
           events: t('rules.results.events', { count: run.events }),
           results: t('rules.results.results', { count: run.result_count }),
-          alerts: t('rules.results.alerts', { count: run.alert_count }),
+          alerts: t('rules.results.alerts', { count: run.stored_alert_count }),
         })
       }}
     </p>
-    <p v-if="run.truncated">{{ t('rules.results.cut', { results: run.results.length, alerts: run.alerts.length }) }}</p>
+    <p v-if="isIncomplete(run)">
+      {{ t('rules.results.cut', { results: run.results.length, alerts: run.stored_alerts.length }) }}
+    </p>
+    <slot />
     <BadRecords :count="run.bad_record_count" :records="run.bad_records" />
     <p v-for="note in run.notes" :key="note" class="muted"><Words lang="en" :text="note" /></p>
   </div>
