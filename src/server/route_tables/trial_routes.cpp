@@ -30,15 +30,16 @@ constexpr Route trial_table[] = {
                 "response lists the first `limit` "
                 "results and alerts (default: 1,000) and 100 bad records; `truncated` indicates more results or "
                 "alerts. `error` explains why a "
-                "valid program could not run, for example because it uses `.enrich`. In all sandbox routes, "
+                "valid program could not run, for example because `.enrich` asks a database. In all sandbox routes, "
                 "`events` can be a binary file as a data URL: `data:application/octet-stream;base64,...`."
-                " The program reads the files that were uploaded with `pipeline`, in its `version`. `alerts` has the "
+                " The program reads the `files` of the request, and those that were uploaded with `pipeline`, in its "
+                "`version`. `alerts` has the "
                 "`.alert` messages. `stored_alerts` has the first `limit` alerts that a deployment would store, which "
                 "include matches without `.alert`. Each list also ends at 4 MB; with a `limit` above 10,000, "
                 "`results` ends at 24 MB, counting each field once.",
      .query = "{pipeline?: text, version?: count}",
      .takes = R"({source: text, events?: text, format?: "jsonl" | "csv" | "evt", event_type?: text, )"
-              "limit?: count(100000)}",
+              "files?: [{path: text, content?: text, base64?: text}], limit?: count(100000)}",
      .gives = "{ok: bool, diagnostics: [Diagnostic], error?: text, events: int, results: [SandboxResult], "
               "stored_alerts: [PreviewAlert], stored_alert_count: int, "
               "result_count: int, alerts: [Alert], alert_count: int, streams: [{name: text, rows_in: int, "
@@ -55,7 +56,7 @@ constexpr Route trial_table[] = {
                 "correspond to the options of `varpulis whynot`, and `text` is that command's output.",
      .query = "{pipeline?: text, version?: count}",
      .takes = R"({source: text, events: text, format?: "jsonl" | "csv" | "evt", event_type?: text, rule: text, )"
-              "where?: text, around?: text, span?: text}",
+              "where?: text, around?: text, span?: text, files?: [{path: text, content?: text, base64?: text}]}",
      .gives = "{matched: bool, answer: WhyNot, text: text}",
      .handle = &run_tenant_trial},
     {.method = "POST",
@@ -64,10 +65,10 @@ constexpr Route trial_table[] = {
      .body_bytes_max = Route::large_body,
      .summary = "Compare `source` with `old_source` on the given events, as `varpulis compare --order time` does. The "
                 "response lists gained, lost "
-                "and changed results and alerts, up to `limit` of each (default: 100).",
+                "and changed results and alerts, up to `limit` of each (default: 100). Only `source` reads `files`.",
      .query = "{pipeline?: text, version?: count}",
      .takes = R"({old_source: text, source: text, events: text, format?: "jsonl" | "csv" | "evt", )"
-              "event_type?: text, limit?: count(1000)}",
+              "event_type?: text, limit?: count(1000), files?: [{path: text, content?: text, base64?: text}]}",
      .gives = "{gained: [DifferingAlert], lost: [DifferingAlert], changed: [DifferingAlert], events: int, "
               "same_count: int, gained_count: int, lost_count: int, changed_count: int, notes: [text]}",
      .handle = &run_tenant_trial},
@@ -80,7 +81,8 @@ constexpr Route trial_table[] = {
                 "(`earlier`); `later` is the test set, and `as_written` is the baseline.",
      .query = "{pipeline?: text, version?: count}",
      .takes = R"({source: text, events: text, format?: "jsonl" | "csv" | "evt", event_type?: text, )"
-              "incidents: text, vary?: [text], rules?: [text], split?: text}",
+              "incidents: text, vary?: [text], rules?: [text], split?: text, "
+              "files?: [{path: text, content?: text, base64?: text}]}",
      .gives = "{chosen_on: text, reported_on: text, earlier: BacktestPeriod, later: BacktestPeriod, "
               "chosen?: BacktestCombination, as_written: BacktestCombination, combinations: [BacktestCombination], "
               "notes: [text]}",
@@ -93,7 +95,7 @@ constexpr Route trial_table[] = {
                 "omitted. If the output differs, "
                 "`rewritten` is the scenario updated to expect the actual output.",
      .query = "{pipeline?: text, version?: count}",
-     .takes = "{source: text, scenario: text}",
+     .takes = "{source: text, scenario: text, files?: [{path: text, content?: text, base64?: text}]}",
      .gives = "{passed: bool, title: text, explanation: text, rewritten?: text}",
      .handle = &run_tenant_trial},
     {.method = "POST",
@@ -101,7 +103,7 @@ constexpr Route trial_table[] = {
      .body_bytes_max = Route::large_body,
      .summary = "Preview how reloading the pipeline with this program would affect the state of each stream. Nothing "
                 "is changed.",
-     .takes = "{source: text}",
+     .takes = "{source: text, files?: [{path: text, content?: text, base64?: text}]}",
      .gives = "{from_version: int, changes: [StreamChange], state_lost: [text], uncertainty?: text}",
      .handle = &with<program_of, plan_version>},
     {.method = "POST",

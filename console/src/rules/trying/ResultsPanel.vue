@@ -14,7 +14,7 @@ import RunSummary from './RunSummary.vue';
 import type { Sample } from './sample';
 import StoppedRows from './StoppedRows.vue';
 import { useTrial, withoutBulk } from './trial';
-import { useUploads } from './uploads';
+import { useUploads, withUploads } from './uploads';
 
 const props = defineProps<{ source: string; sample?: Sample }>();
 const uploads = useUploads();
@@ -23,10 +23,11 @@ const limit = ref<number>();
 const resultsMax = 100_000;
 watch([() => props.source, () => props.sample], () => (limit.value = undefined), { flush: 'sync' });
 const run = useTrial(() =>
-  request('post', '/api/v1/sandbox/run', {
-    query: uploads(),
-    body: { source: props.source, ...props.sample, limit: limit.value },
-  }),
+  request(
+    'post',
+    '/api/v1/sandbox/run',
+    withUploads(uploads(), { source: props.source, ...props.sample, limit: limit.value }),
+  ),
 );
 const outputs = computed(() => run.data && outputsOf(run.data));
 const columns = computed(() => [
