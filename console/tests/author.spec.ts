@@ -50,6 +50,8 @@ test('the author: from a first rule to the way back', async ({ page, north, sout
     await page.keyboard.press('Control+m');
     const chooser = page.waitForEvent('filechooser');
     await page.keyboard.press('Tab');
+    await expect(button('Add table file')).toBeFocused();
+    await page.keyboard.press('Tab');
     await expect(button('Choose file')).toBeFocused();
     await page.keyboard.press('Enter');
     await (

@@ -78,6 +78,7 @@ AlertCollector::AlertCollector(const AlertSource& source, const Surroundings& su
     : program_(source.id),
       outlet_(surroundings.outlet),
       findings_max_(findings_max(surroundings.memory_limit)),
+      needs_details_(surroundings.needs_details),
       gate_(std::make_shared<PipelineAlertGate>(source, outlet_.cache(), surroundings.clock, surroundings.journal)),
       outlets_(source.id, outlet_, *gate_, surroundings.clock) {}
 
@@ -264,7 +265,8 @@ Alerts AlertCollector::complete_findings() {
     finding.is_silenced = gate_->silences(finding);
     if (finding.is_missed || finding.lifecycle.resolves) continue;
     const auto pattern = finding.match ? patterns_.find(finding.match->pattern.get()) : patterns_.end();
-    alerts.list.push_back(alert_of(finding, pattern == patterns_.end() ? std::string_view() : pattern->second));
+    const std::string_view members = pattern == patterns_.end() ? std::string_view() : pattern->second;
+    alerts.list.push_back(needs_details_ ? alert_of(finding, members) : summarized_alert_of(finding));
   }
   alerts.resolutions = resolutions_in(findings_);
   return alerts;

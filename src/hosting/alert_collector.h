@@ -48,6 +48,7 @@ class AlertCollector {
     Clock& clock;
     journal::ProgramJournal* journal = nullptr;  // null: nothing is recovered
     std::uint64_t memory_limit = 0;              // of the pipeline, in bytes
+    bool needs_details = true;                   // false: the outlet reads only the summaries
   };
   /// An epoch cannot wait for the store, so memory limits its alerts. Further ones are counted.
   [[nodiscard]] static constexpr std::size_t findings_max(std::uint64_t memory_limit) {
@@ -102,6 +103,7 @@ class AlertCollector {
   const std::string program_;
   AlertOutlet& outlet_;
   const std::size_t findings_max_;
+  const bool needs_details_;
   const std::shared_ptr<PipelineAlertGate> gate_;
   AlertOutlets outlets_;
   bool has_recovered_silences_ = false;

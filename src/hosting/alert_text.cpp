@@ -153,7 +153,7 @@ std::pair<std::string, std::string> rule_and_key(const Finding& finding, const c
           given.key && (!given.name.empty() || !finding.match) ? *given.key : key_of(finding, key_field)};
 }
 
-Alert alert_of(const Finding& finding, std::string_view pattern) {
+Alert summarized_alert_of(const Finding& finding) {
   std::string identity;
   data::append_bytes(identity, finding.stream);
   data::append_bytes(identity, finding.root);
@@ -171,6 +171,11 @@ Alert alert_of(const Finding& finding, std::string_view pattern) {
               .is_silenced = finding.is_silenced,
               .resolve_after = finding.lifecycle.resolve_after};
   if (!finding.is_silenced) alert.trackers = finding.trackers;
+  return alert;
+}
+
+Alert alert_of(const Finding& finding, std::string_view pattern) {
+  Alert alert = summarized_alert_of(finding);
   Details(alert).write(finding, pattern);
   return alert;
 }

@@ -45,6 +45,8 @@ struct Finding {
                                                                const catalog::AlertLifecycle& given,
                                                                std::string_view key_field);
 
+/// Without `details` and `values`, which take most of the time.
+[[nodiscard]] Alert summarized_alert_of(const Finding& finding);
 /// `pattern`: the pattern_members() of its match.
 [[nodiscard]] Alert alert_of(const Finding& finding, std::string_view pattern);
 

@@ -1,5 +1,5 @@
 // Field values for display. The API sends times and durations as integer nanoseconds, and names them in `types`.
-import { membersOf, textOf } from '../api/json';
+import { textOf } from '../api/json';
 import { formatDuration, formatNumber } from './numbers';
 import { formatTime } from './time';
 
@@ -44,12 +44,6 @@ export function formatValue(value: unknown, type?: ValueType): string {
   if (typeof value === 'number') return String(rounded(value)).replace('.', formatNumber(0.5).charAt(1));
   return JSON.stringify(value, (_name, each) => (typeof each === 'number' ? rounded(each) : each)) ?? '';
 }
-
-/** `machine: press, since: 2026-03-01 14:05:09 CET` */
-export const formatFields = (fields: unknown, types?: ValueTypes | null): string =>
-  membersOf(fields)
-    .map(([name, value]) => `${name}: ${formatValue(value, typeOf(types, name))}`)
-    .join(', ');
 
 function exactSeconds(ns: bigint): string {
   if (ns < 0n) return `-${exactSeconds(-ns)}`;

@@ -76,7 +76,7 @@ class PreviewResults final : public TrialResults, public catalog::AlertLifecycle
 
   StoppedClock clock_;
   PreviewStore store_;
-  hosting::AlertCollector collector_{{}, {.outlet = store_, .clock = clock_}};
+  hosting::AlertCollector collector_{{}, {.outlet = store_, .clock = clock_, .needs_details = false}};
   catalog::AlertLifecycle next_lifecycle_;
 };
 

@@ -38,17 +38,19 @@ const exported = computed(() =>
         <strong>{{ name }}</strong>
         <span class="muted ml-2">{{ t('controls.results.rows', { count: rows.length }) }}</span>
       </p>
-      <v-btn
-        v-if="numeric.length"
-        :variant="showsChart ? 'tonal' : 'text'"
-        size="small"
-        :prepend-icon="mdiChartLine"
-        :aria-expanded="showsChart"
-        @click="showsChart = !showsChart"
-      >
-        {{ t('controls.results.chart') }}
-      </v-btn>
-      <ExportButton :name="name" :columns="exported" :rows="sorted" :partial="partial" />
+      <div class="row">
+        <v-btn
+          v-if="numeric.length"
+          :variant="showsChart ? 'tonal' : 'text'"
+          size="small"
+          :prepend-icon="mdiChartLine"
+          :aria-expanded="showsChart"
+          @click="showsChart = !showsChart"
+        >
+          {{ t('controls.results.chart') }}
+        </v-btn>
+        <ExportButton :name="name" :columns="exported" :rows="sorted" :partial="partial" />
+      </div>
     </div>
     <ResultChart v-if="showsChart && numeric.length" :rows="rows" :columns="columns" :numeric="numeric" />
     <ResultGrid v-model:order="order" :label="name" :columns="columns" :rows="sorted" />
