@@ -79,6 +79,7 @@ AlertCollector::AlertCollector(const AlertSource& source, const Surroundings& su
     : program_(source.id),
       outlet_(surroundings.outlet),
       findings_max_(findings_max(surroundings.memory_limit)),
+      needs_details_(surroundings.needs_details),
       gate_(std::make_shared<PipelineAlertGate>(source, outlet_.cache(), surroundings.clock, surroundings.journal)),
       outlets_(source.id, outlet_, *gate_, surroundings.clock) {}
 
@@ -111,10 +112,14 @@ Result<void> AlertCollector::begin_step(live::Instance& instance) {
 
 void AlertCollector::begin_epoch(const data::Epoch& epoch, live::Instance& instance) {
   if (instance.is_standby()) return;
-  epoch_ = &epoch;
-  first_position_ = epoch.first_position;
   is_history_ = instance.backfill().is_history();
   is_replay_ = instance.intake() == nullptr || !instance.intake()->has_started();
+  begin_epoch(epoch);
+}
+
+void AlertCollector::begin_epoch(const data::Epoch& epoch) {
+  epoch_ = &epoch;
+  first_position_ = epoch.first_position;
   gate_->begin_epoch(first_position_, is_replay_);
 }
 
@@ -264,7 +269,8 @@ Alerts AlertCollector::complete_findings() {
     finding.is_silenced = gate_->silences(finding);
     if (finding.is_missed || finding.lifecycle.resolves) continue;
     const auto pattern = finding.match ? patterns_.find(finding.match->pattern.get()) : patterns_.end();
-    alerts.list.push_back(alert_of(finding, pattern == patterns_.end() ? std::string_view() : pattern->second));
+    const std::string_view members = pattern == patterns_.end() ? std::string_view() : pattern->second;
+    alerts.list.push_back(needs_details_ ? alert_of(finding, members) : summarized_alert_of(finding));
   }
   alerts.resolutions = resolutions_in(findings_);
   return alerts;

@@ -48,6 +48,7 @@ class AlertCollector {
     Clock& clock;
     journal::ProgramJournal* journal = nullptr;  // null: nothing is recovered
     std::uint64_t memory_limit = 0;              // of the pipeline, in bytes
+    bool needs_details = true;                   // false: the outlet reads only the summaries
   };
   /// An epoch cannot wait for the store, so memory limits its alerts. Further ones are counted.
   [[nodiscard]] static constexpr std::size_t findings_max(std::uint64_t memory_limit) {
@@ -66,6 +67,8 @@ class AlertCollector {
   [[nodiscard]] Result<void> begin_step(live::Instance& instance);
   /// `epoch` lives until end_epoch().
   void begin_epoch(const data::Epoch& epoch, live::Instance& instance);
+  /// The same for a run that is not deployed.
+  void begin_epoch(const data::Epoch& epoch);
   void match(const catalog::MatchRecord& record);
   void alert(std::string_view stream, const catalog::AlertOrigin& origin, const catalog::AlertLifecycle& lifecycle,
              std::string_view message);
@@ -100,6 +103,7 @@ class AlertCollector {
   const std::string program_;
   AlertOutlet& outlet_;
   const std::size_t findings_max_;
+  const bool needs_details_;
   const std::shared_ptr<PipelineAlertGate> gate_;
   AlertOutlets outlets_;
   bool has_recovered_silences_ = false;
