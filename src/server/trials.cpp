@@ -39,6 +39,17 @@ bool Trials::ask(const std::string& owner, std::string request, std::function<vo
   return true;
 }
 
+bool Trials::take_turn(const std::string& owner, std::size_t bytes,
+                       std::function<void(const std::function<bool()>& may_go_on)> work) {
+  if (!take_place(owner, bytes)) return false;
+  runs_.add(owner, [this, owner, bytes, work = std::move(work)] {
+    const std::int64_t end = clock_.now() + time_max;
+    work([&] { return clock_.now() < end && !ends_; });
+    leave_place(owner, bytes);
+  });
+  return true;
+}
+
 void Trials::close() {
   ends_ = true;
   runs_.drain();

@@ -28,6 +28,10 @@ class Trials {
   /// `cancelled`, it took too long; else it was too much for that process.
   [[nodiscard]] bool ask(const std::string& owner, std::string request,
                          std::function<void(const Result<std::string>&)> done);
+  /// Runs other work in the owner's turn, under the same limits. It must return once `may_go_on` is false. False: as
+  /// for ask(). `bytes` is the memory that it holds while it waits.
+  [[nodiscard]] bool take_turn(const std::string& owner, std::size_t bytes,
+                               std::function<void(const std::function<bool()>& may_go_on)> work);
   /// Ends what runs, and waits until every request is answered. No ask() may follow.
   void close();
 

@@ -189,6 +189,7 @@ class Routes(Program):
                        "POST /api/v1/sandbox/compare": {"old_source": SOURCE, "source": SOURCE, "events": "T {v: 1}"},
                        "POST /api/v1/sandbox/test": {"source": SOURCE, "scenario": "--- input\nT {v: 1}\n--- expect\n"},
                        "POST /api/v1/pipelines/{id}/files": {"files": FILES},
+                       "POST /api/v1/notifications/test": {"source": f'stream S = T .alert(webhook: "{Routes.target.url}/hook")'},
                        "POST /api/v1/pipelines/{id}/scale": {"partitions": 2},
                        "POST /api/v1/pipelines/{id}/move": {"to": Routes.target.url}}
 

@@ -1,6 +1,7 @@
 // Probes, and the pipelines of a tenant.
 #include "server/route_tables/route_tables.h"
 #include "server/routes/handlers.h"
+#include "server/routes/notifications.h"
 
 namespace varpulis::server::route_tables {
 namespace {
@@ -118,6 +119,17 @@ constexpr Route program_table[] = {
      .gives = "{reloaded: bool, changes: [StreamChange], state_lost: [text], uncertainty?: text, warnings?: [text]}",
      .handle = &with<own_program_of, replace_program_files>,
      .action = "pipeline_update"},
+    {.method = "POST",
+     .path = "/api/v1/notifications/test",
+     .right = Right::deploy,
+     .body_bytes_max = Route::large_body,
+     .summary = "Send one test notification to a destination of a program, without deploying it. `connector` selects "
+                "one of several destinations. The network restrictions of deployed pipelines apply. There is one "
+                "attempt of up to 10 seconds; `unconfirmed` means that the destination did not acknowledge it.",
+     .takes = "{source: text, files?: [{path: text, content?: text, base64?: text}], connector?: text, message?: text}",
+     .gives = R"({connector: text, outcome: "delivered" | "unconfirmed" | "failed", cause?: text})",
+     .handle = &test_notification,
+     .action = "notification_test"},
     {.method = "POST",
      .path = "/api/v1/pipelines/{id}/scale",
      .right = Right::deploy,
