@@ -1,20 +1,26 @@
 // The programs and thresholds of the guided start, checked by a real server without a browser.
-import { readFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from '@playwright/test';
+import { linePath, timeTicks } from '../src/controls/chart/chart';
 import { datasetOf, sampleOf, type Dataset, type Inference } from '../src/start/data/dataset';
+import { identifyingKey, likelyKey } from '../src/start/data/keys';
+import { connectorOf, destinationKinds, masked, newDestination } from '../src/start/deploy/destination';
 import { connectionOf } from '../src/start/deploy/source';
-import { linePath, timeTicks } from '../src/start/question/chart';
-import { programOf, usedFields, type Connection } from '../src/start/question/program';
+import { matchingKey, type LimitTable } from '../src/start/question/limits';
+import { programOf, usedFields, type Live } from '../src/start/question/program';
 import {
   observed,
   questionNames,
   questions,
   suggested,
+  tableOf,
   type QuestionName,
   type Settings,
 } from '../src/start/question/questions';
 import { upperLimit } from '../src/start/question/thresholds';
-import { Server } from './fixture/server';
+import { binary, Server } from './fixture/server';
 
 const read = (path: string) => readFileSync(new URL(path, import.meta.url), 'utf8');
 const texts = JSON.parse(read('../src/start/texts/en.json'));
@@ -47,18 +53,47 @@ function dataset(type: string, fieldsOf: (key: unknown, measure: unknown, state:
   return datasetOf({ events, has_times: true } as Inference, type, '', new Map());
 }
 
-async function alertsOf(data: Dataset, settings: Settings, connection?: Connection): Promise<string[]> {
-  const source = programOf(data, settings, texts.questions[settings.question].message, connection);
+/** Each row starts with its minute. */
+function datasetWith(names: string[], rows: unknown[][]): Dataset {
+  const events = rows.map(([at, ...values]) => ({
+    event_type: 'Reading',
+    timestamp: new Date(Number(at) * minute).toISOString(),
+    fields: Object.fromEntries(names.map((name, index) => [name, values[index]])),
+  }));
+  return datasetOf({ events, has_times: true } as Inference, 'Reading', '', new Map());
+}
+
+const sourceOf = (data: Dataset, settings: Settings, live?: Live) =>
+  programOf(
+    data,
+    settings,
+    { message: texts.questions[settings.question].message, noLimit: texts.limits.message },
+    live,
+  );
+
+/** The editor shows what `check` reports. */
+function expectNoWarnings(source: string): void {
+  const file = join(server.folder, 'rule.vpl');
+  writeFileSync(file, source);
+  const { stdout, stderr } = spawnSync(binary, ['check', file], { encoding: 'utf8' });
+  expect.soft(stdout + stderr, source).toMatch(/^Syntax OK(?!.*warning)/is);
+}
+
+async function alertsOf(data: Dataset, settings: Settings, live?: Live): Promise<string[]> {
+  const source = sourceOf(data, settings, live);
+  const table = tableOf(settings);
   const run = await server.administrator.call('POST', '/api/v1/sandbox/run', {
     source,
+    files: table && [table.file],
     ...sampleOf(data, usedFields(data, settings)),
   });
   expect.soft(run.ok, source + JSON.stringify(run.diagnostics)).toBe(true);
+  expectNoWarnings(source);
   expect.soft(run.result_count).toBe(run.alert_count);
   return run.alerts.map((alert: any) => `${Date.parse(alert.timestamp) / minute} ${alert.message}`);
 }
 
-async function expectAnswers(data: Dataset, [key, field, state]: string[], connection?: Connection): Promise<void> {
+async function expectAnswers(data: Dataset, [key, field, state]: string[], live?: Live): Promise<void> {
   const silent = `no ${data.eventType} event for 10m`;
   const cases: Record<QuestionName, [Partial<Settings>, ...string[]]> = {
     above: [{ field, limit: 90 }, `2 a: ${field} is 95, above 90`],
@@ -76,7 +111,7 @@ async function expectAnswers(data: Dataset, [key, field, state]: string[], conne
   for (const question of questionNames) {
     const [chosen, ...expected] = cases[question];
     expect
-      .soft(await alertsOf(data, { ...suggested(data, question), key, ...chosen }, connection), question)
+      .soft(await alertsOf(data, { ...suggested(data, question), key: [key], ...chosen }, live), question)
       .toEqual(expected);
   }
 }
@@ -88,6 +123,8 @@ for (const [type, ...names] of [
   ['stream', 'not', 'null', 'type'],
   ['High', 'value', 'key', 'before'],
   ['Reading', 'since', 'count', 'data'],
+  ['Latest', 'subject', 'Latest2', 'start'],
+  ['Reading', 'Gerät', 'high', 'events'],
 ]) {
   test(`each question is answered for the columns ${names}`, () =>
     expectAnswers(
@@ -105,12 +142,155 @@ test('each question is answered for nested fields', () =>
 for (const kind of ['mqtt', 'kafka', 'nats'] as const) {
   test(`a ${kind} source changes no answer`, () => {
     const source = { kind, address: '127.0.0.1:1', topic: 'hall', username: 'ada', password: 'a"b\\', tls: true };
-    return expectAnswers(plain, ['machine', 'celsius', 'state'], connectionOf(source, { time_field: 'Datum,Uhrzeit' }));
+    return expectAnswers(plain, ['machine', 'celsius', 'state'], {
+      connection: connectionOf(source, { time_field: 'Datum,Uhrzeit' }),
+    });
   });
 }
 
+test('each destination is valid VPL, and its credentials can be hidden', () => {
+  const values = { url: 'https://example.com/hush', token: 'hush', host: 'example.com', port: '25', username: 'ada' };
+  for (const kind of destinationKinds.filter((each) => each !== 'none')) {
+    const destination = { ...newDestination(), kind };
+    destination.values[kind] = {
+      ...values,
+      password: 'hush"\\',
+      from: 'a@example.com',
+      to: 'b@example.com; c@example.com',
+    };
+    expectNoWarnings(sourceOf(plain, suggested(plain, 'above'), { destination: connectorOf(destination) }));
+    const shown = connectorOf(masked(destination))!;
+    expect(kind === 'slack' ? shown : shown.replace(values.url, '')).not.toContain('hush');
+  }
+});
+
+/** Each minute for two hours. North 2 is warm from 30 to 54, and South 1 is silent from 60 to 99. */
+const freezerRows = Array.from({ length: 120 }, (_, at) => at).flatMap((at) =>
+  (['North', 'South'] as const).flatMap((store) =>
+    [1, 2].flatMap((number) => {
+      const isWarm = store === 'North' && number === 2 && at >= 30 && at < 55;
+      const isSilent = store === 'South' && number === 1 && at >= 60 && at < 100;
+      // The humidity differs between all freezers, so it separates them by chance.
+      const humidity = 10 * (number + (store === 'North' ? 0 : 2)) + (at % 7);
+      return isSilent ? [] : [[at, store, number, isWarm ? -5.5 : -20.5, isWarm ? 'open' : 'shut', humidity]];
+    }),
+  ),
+);
+const freezerColumns = ['Store', 'Freezer', 'celsius', 'door', 'humidity'];
+const freezers = datasetWith(freezerColumns, freezerRows);
+
+test('the suggested key is the smallest under which no timestamp repeats', () => {
+  for (const question of questionNames) expect(suggested(freezers, question).key).toEqual(['Store', 'Freezer']);
+  expect(suggested(freezers, 'change').field).toBe('door');
+  const withId = freezerRows.map((row) => [...row, `${row[1]}-${row[2]}`]);
+  expect(identifyingKey(datasetWith([...freezerColumns, 'tag'], withId), '')).toEqual(['tag']);
+  const withDuplicate = [freezerRows[0], ...freezerRows];
+  expect(likelyKey(datasetWith(freezerColumns, withDuplicate), '')).toEqual(['Store', 'Freezer']);
+  const cube = [0, 1, 2].flatMap((at) => Array.from({ length: 8 }, (_, n) => [at, n & 1, n & 2, n & 4]));
+  expect(likelyKey(datasetWith(['x', 'y', 'z'], cube), '')).toEqual(['x', 'y', 'z']);
+  const twice = freezerRows.flatMap((row) => [row, row]);
+  expect(identifyingKey(datasetWith(freezerColumns, twice), '')).toBeUndefined();
+  // One coincidence in a log does not make the network part of the key.
+  const logins = Array.from({ length: 60 }, (_, at) => [at, `user${at % 3}`, `net${at % 4}`]);
+  expect(likelyKey(datasetWith(['user', 'network'], [[0, 'user0', 'net1'], ...logins]), '')).toEqual(['user']);
+});
+
+test('each question is answered for a key of two columns', async () => {
+  const cases: Record<QuestionName, [Partial<Settings>, ...string[]]> = {
+    above: [{ limit: -15 }, '30 North / 2: celsius is -5.5, above -15'],
+    below: [
+      { limit: -20 },
+      ...['0 North / 1', '0 North / 2', '0 South / 1', '0 South / 2', '55 North / 2'].map(
+        (start) => `${start}: celsius is -20.5, below -20`,
+      ),
+    ],
+    sustained: [{ limit: -15, duration: 10 * minute }, '40 North / 2: celsius has been above -15 for 10m'],
+    jump: [
+      { limit: 10 },
+      '30 North / 2: celsius jumped from -20.5 to -5.5',
+      '55 North / 2: celsius jumped from -5.5 to -20.5',
+    ],
+    silence: [{ duration: 30 * minute }, '89 South / 1: no Reading event for 30m'],
+    burst: [
+      { field: 'door', value: 'open', count: 20, duration: 30 * minute },
+      '49 North / 2: 20 events (door = open) within 30m',
+    ],
+    change: [{}, '30 North / 2: door changed from shut to open', '55 North / 2: door changed from open to shut'],
+    novel: [{}, '30 North / 2: new door: open'],
+  };
+  for (const question of questionNames) {
+    const [chosen, ...expected] = cases[question];
+    expect.soft(await alertsOf(freezers, { ...suggested(freezers, question), ...chosen }), question).toEqual(expected);
+  }
+});
+
+test('each threshold can come from a table, and a key without one is reported once', async () => {
+  const names = ['Nr.', 'Filiale "x"', 'max `°C`'];
+  const rows = [
+    [1, 'North', 0],
+    [2, 'North', -10],
+    [1, 'South', null],
+  ];
+  const data = datasetWith(
+    names,
+    rows.map((row) => [0, ...row]),
+  );
+  const content = ['Nr.,"Filiale ""x""",max `°C`', ...rows.map((row) => row.join(','))].join('\n');
+  const key = matchingKey(data, freezers, ['Store', 'Freezer']);
+  expect(key).toEqual([names[1], names[0]]);
+  const table: LimitTable = { file: { path: 'limits.csv', content }, data, key, column: names[2] };
+  const answer = async (question: QuestionName) => {
+    const all = await alertsOf(freezers, { ...suggested(freezers, question), duration: 10 * minute, table });
+    const missing = all.filter((text) => text.endsWith('not checked, because limits.csv has no threshold for it'));
+    expect(missing.map((text) => text.split(':')[0])).toEqual(['0 South / 1', '0 South / 2']);
+    return all.filter((text) => !missing.includes(text));
+  };
+  expect(await answer('above')).toEqual(['30 North / 2: celsius is -5.5, above -10']);
+  expect(await answer('sustained')).toEqual(['40 North / 2: celsius has been above -10 for 10m']);
+  expect(await answer('below')).toEqual([
+    '0 North / 1: celsius is -20.5, below 0',
+    '0 North / 2: celsius is -20.5, below -10',
+    '55 North / 2: celsius is -20.5, below -10',
+  ]);
+  // Every difference exceeds a negative limit, and none of North 1 exceeds zero.
+  expect(await answer('jump')).toHaveLength(119);
+});
+
+test('a key is remembered across the longest gap of the file', async () => {
+  const years = datasetWith(
+    ['machine', 'celsius'],
+    [0, 1, 2].map((year) => [year * 525_600, 'press', 95.5]),
+  );
+  expect(await alertsOf(years, { ...suggested(years, 'above'), key: ['machine'], limit: 90 })).toHaveLength(1);
+});
+
+test('a rule without a key alerts once per excursion', async () => {
+  const settings = { ...suggested(plain, 'above'), field: 'celsius', key: [], limit: 90 };
+  expect((await alertsOf(plain, settings)).map((text) => parseInt(text))).toEqual([2, 9]);
+});
+
+test('all columns are declared, so the rule can be extended', () => {
+  const columns = { timestamp: '1.1.26', 'a b': 'x', list: [1], nested: { n: 1 }, never: null, on: true, n: 1.5 };
+  const data = datasetWith(
+    Object.keys(columns),
+    [0, 1].map((at) => [at, ...Object.values(columns)]),
+  );
+  const more = 'stream More = Reading .emit(a: `a b`, b: list[0], c: nested.n, d: never, e: `on`)';
+  for (const question of questionNames) expectNoWarnings(sourceOf(data, suggested(data, question)) + more);
+});
+
+test('silence between the file and the deployment raises no alert', async () => {
+  const at = (minutes: number) => new Date(minutes * minute).toISOString();
+  const data = datasetWith(
+    ['machine'],
+    [0, 20, 100, 130].map((time) => [time, 'press']),
+  );
+  const settings = { ...suggested(data, 'silence'), key: ['machine'], duration: 10 * minute };
+  expect((await alertsOf(data, settings, { gap: [at(20), at(95)] })).map((text) => parseInt(text))).toEqual([10, 110]);
+});
+
 test('extreme settings are valid VPL', async () => {
-  const above = (limit: number) => alertsOf(plain, { ...suggested(plain, 'above'), key: '', limit });
+  const above = (limit: number) => alertsOf(plain, { ...suggested(plain, 'above'), key: [], limit });
   for (const limit of [1e19, 1e21]) expect(await above(limit)).toEqual([]);
   for (const limit of [1e-7, -1e21]) expect(await above(limit)).toHaveLength(1);
   expect(await alertsOf(plain, { ...suggested(plain, 'burst'), count: 100, duration: 10_000 * 1440 * minute })).toEqual(
@@ -120,7 +300,7 @@ test('extreme settings are valid VPL', async () => {
 
 test('the extremes that explain an empty result are those of each key', () => {
   const extreme = (question: QuestionName) =>
-    observed(plain, { ...suggested(plain, question), key: 'machine', limit: 90, duration: 2 * minute });
+    observed(plain, { ...suggested(plain, question), key: ['machine'], limit: 90, duration: 2 * minute });
   expect(questionNames.map(extreme)).toEqual([96, 10, 6 * minute, 85, 25 * minute, 3, 2, 2]);
 });
 

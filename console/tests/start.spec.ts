@@ -7,14 +7,18 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import type { Page } from '@playwright/test';
 import { expect, markup, test } from './fixture';
-import { reachesReceiver } from './fixture/receiver';
+import { reachesReceiver, startReceiver } from './fixture/receiver';
 import { binary } from './fixture/server';
+import { chooseLimits, chooseReadings, freezersCsv, hostileStore, limitsCsv } from './freezers';
 import { agree, button, panel, row } from './steps';
 
 const results = (page: Page) => panel(page, 'Results for your file');
 
 async function choose(page: Page, name: string, content: string | Buffer): Promise<void> {
-  await page.locator('input[type=file]').setInputFiles({ name, mimeType: '', buffer: Buffer.from(content) });
+  await page
+    .locator('input[type=file]')
+    .first()
+    .setInputFiles({ name, mimeType: '', buffer: Buffer.from(content) });
   await expect(page.getByText(name, { exact: true })).toBeVisible();
 }
 
@@ -199,6 +203,117 @@ test('files work as people save them', async ({ page, server, north, signIn }) =
     await panel(page, 'weights-above is deployed').getByRole('alert').getByRole('button').click();
     await expect(page.getByText('Imported 4 of 4 rows.')).toBeVisible();
     await expect(panel(page, 'Latest alerts').getByRole('listitem')).toHaveText([/^(?!1970).*kg is 118/]);
+  });
+});
+
+test('a key that mixes two freezers is reported and corrected', async ({ page, north, signIn, check, picture }) => {
+  const warning = page.locator('[data-test=repeats]');
+  await signIn(north.key, '/start');
+  await chooseReadings(page, freezersCsv(Date.UTC(2026, 0, 5, 8)));
+  await expectAlert(page, '1 alert in 960 rows');
+  await page.getByLabel('Key column 2').selectOption('None');
+  // Both freezers of a store report in each of 250 minutes, except during the outage of 40.
+  await expect(warning).toContainText(`in 460 rows. For example, ${hostileStore} has 2 rows at 2026-01-05 09:00:00`);
+  await expect(results(page)).toContainText('25 alerts');
+  await check();
+  await picture('start-repeats');
+  await page.getByRole('radio', { name: /^Goes silent/ }).check();
+  await expect(results(page)).toContainText('0 alerts');
+  await button(warning, 'Use this key').click();
+  await expect(button(results(page), /no Freezers event/)).toHaveText([/South \/ 1/]);
+  await expect(warning).toHaveCount(0);
+
+  await test.step('a pattern reports matches, not the sum of its inputs', async () => {
+    await page.getByRole('radio', { name: /^Stays high/ }).check();
+    await page.getByLabel('Unit').selectOption('days');
+    const stopped = panel(page, 'Where the rows stopped');
+    await expect(stopped).toContainText(/StaysHigh received rows, but found no match.*0 matches/s);
+    await expect(stopped).not.toContainText(/96[1-9]|9[7-9]\d/);
+  });
+
+  await test.step('an unusable table is refused with its fault', async () => {
+    const refused = [
+      ['limits.xlsx', limitsCsv, 'is not a CSV file'],
+      ['limits.csv', '', 'has no column of numbers'],
+      ['limits.csv', 'Store,Freezer\nSouth,1\n', 'has no column of numbers'],
+      ['limits.csv', `Store,Freezer,Limit\nSouth,1,-15\nSouth,2,${markup}\n`, `contains ${markup}, which is not`],
+    ];
+    for (const [name, content, fault] of refused) {
+      await chooseLimits(page, content, name);
+      await expect(page.getByRole('alert').filter({ hasText: fault })).toBeVisible();
+      await expect(page.getByLabel('Threshold', { exact: true })).toBeVisible();
+    }
+    await check();
+  });
+
+  await test.step('a duplicate key is reported, and the editor gets the table', async () => {
+    await page.getByRole('radio', { name: /^Too high/ }).check();
+    await chooseLimits(page, `${limitsCsv}1;South;-30\r\n`, 'Grenzen (März).csv');
+    await expect(
+      results(page)
+        .getByRole('alert')
+        .filter({ hasText: /Grenzen-März.csv.*key/ }),
+    ).toBeVisible();
+    await page.getByText('Show the program').click();
+    await button(page, 'Open in the editor').click();
+    await expect(panel(page, 'Table files')).toContainText('Grenzen-März.csv');
+    await expect(panel(page, 'Sample results')).toContainText('is -9.5, above -12.5');
+  });
+});
+
+test.describe('with a receiver', () => {
+  test.use({ serverOptions: { words: reachesReceiver }, colorScheme: 'dark' });
+
+  test('a failed test is shown, and an old file sends no notifications', async ({
+    page,
+    north,
+    signIn,
+    check,
+    picture,
+  }) => {
+    const receiver = await startReceiver();
+    const outcome = page.locator('[data-test=test-outcome]');
+    await signIn(north.key, '/start');
+    await chooseReadings(page, freezersCsv(Date.UTC(2026, 0, 5, 8)));
+    await button(page, 'Choose a question').click();
+    await chooseLimits(page, limitsCsv);
+    await expect(page.locator('[data-test=missing-limits]')).toBeVisible();
+    await check();
+    await picture('start-limits-dark');
+    await page.getByRole('radio', { name: /^Goes silent/ }).check();
+    await button(page, 'Connect a source').click();
+    await page.getByRole('radio', { name: /^Email/ }).check();
+    await button(page, 'Send a test notification').click();
+    await expect(page.getByLabel('Server', { exact: true })).toBeFocused();
+    await check();
+    await picture('start-email-dark');
+
+    await page.getByRole('radio', { name: /^Slack/ }).check();
+    await page.getByLabel('URL', { exact: true }).fill(`${receiver.url}hush`);
+    receiver.status = 404;
+    await button(page, 'Send a test notification').click();
+    await expect(outcome).toContainText(/The delivery failed.*returned 404/s);
+    await page.getByText('Show the program').click();
+    await expect(page.getByText('connector Notify')).not.toContainText('hush');
+    await check();
+    await picture('start-failed-dark');
+    await page.getByLabel('URL', { exact: true }).fill(receiver.url);
+    await expect(outcome).toHaveCount(0);
+
+    receiver.status = 200;
+    await button(page, 'Deploy').click();
+    await agree(page, 'rows of the file', 'Deploy');
+    await expect(page.getByText('Imported 960 of 960 rows.')).toBeVisible();
+    const [{ id }] = (await north.call('GET', '/api/v1/pipelines')).pipelines;
+    // The first event passes the deadlines of all four freezers in the file, and the second passes that of the first.
+    const reading = (Freezer: number, minutes: number) => ({
+      event_type: 'Freezers',
+      timestamp: new Date(Date.now() + minutes * 60_000).toISOString(),
+      fields: { Store: 'East', Freezer },
+    });
+    await north.send(id, [reading(1, 0), reading(2, 30)]);
+    await expect.poll(() => receiver.bodies.slice(1)).toEqual([expect.stringContaining('East / 1: no Freezers event')]);
+    receiver.close();
   });
 });
 

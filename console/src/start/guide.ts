@@ -8,10 +8,11 @@ import { useSession } from '@/frame/session';
 import { t } from '@/frame/texts';
 import { byFrequency, datasetOf, type FieldType, type Inference } from './data/dataset';
 import { eventTypeOf, uploadBytesMax, uploadOf, type Upload } from './data/upload';
+import { newDestination } from './deploy/destination';
 import type { History } from './deploy/history';
 import { newSource } from './deploy/source';
-import { programOf, type Connection } from './question/program';
-import { firstSettings, type Settings } from './question/questions';
+import { programOf, type Live } from './question/program';
+import { firstSettings, tableOf, type Settings } from './question/questions';
 
 const detectedOptions = (fileName = '') => ({
   event_type: eventTypeOf(fileName),
@@ -36,6 +37,7 @@ export const useGuide = defineStore('start', () => {
   const chosenType = ref('');
   const settings = shallowRef<Settings>();
   const source = ref(newSource());
+  const destination = ref(newDestination());
   const deployed = shallowRef<{ id: string; name: string; history?: History }>();
 
   function reset(next?: Upload): void {
@@ -43,6 +45,7 @@ export const useGuide = defineStore('start', () => {
     options.value = detectedOptions(next?.name);
     types.value = new Map();
     source.value = newSource();
+    destination.value = newDestination();
     inference.value = error.value = deployed.value = undefined;
     refusal.value = chosenType.value = '';
   }
@@ -99,10 +102,14 @@ export const useGuide = defineStore('start', () => {
   watch(data, (now) => (settings.value = now && firstSettings(now)));
   const isReady = computed(() => Boolean(data.value && settings.value) && !isReading.value && !error.value);
 
-  const program = (connection?: Connection): string =>
-    data.value && settings.value
-      ? programOf(data.value, settings.value, t(`start.questions.${settings.value.question}.message`), connection)
-      : '';
+  function program(live?: Live): string {
+    if (!data.value || !settings.value) return '';
+    const message = t(`start.questions.${settings.value.question}.message`);
+    return programOf(data.value, settings.value, { message, noLimit: t('start.limits.message') }, live);
+  }
+  const tableFile = computed(() => settings.value && tableOf(settings.value)?.file);
+  /** The files that the program reads. */
+  const files = computed(() => (tableFile.value ? [tableFile.value] : []));
 
   return {
     upload,
@@ -120,6 +127,8 @@ export const useGuide = defineStore('start', () => {
     settings,
     isReady,
     source,
+    destination,
+    files,
     deployed,
     open,
     read,

@@ -15,16 +15,23 @@ const props = defineProps<{ run: Run; source: string; sample: Sample }>();
 const uploads = useUploads();
 const titleId = useId();
 
+// A table stores its rows, so it passes none on.
+const isTable = ({ text }: Run['operators'][number]) => /(^|\) \.)key\(/.test(text);
 // `Name#1` is a part of the stream Name.
 const reached = computed(() =>
   props.run.operators
-    .filter(({ rows_in }) => rows_in > 0)
-    .map((each) => ({ ...each, stream: each.stream.split('#')[0] })),
+    .filter((each) => each.rows_in > 0 && !isTable(each))
+    // The rows of a pattern or a join are the sum of its inputs, which can contain the same event.
+    .map((each) => ({ ...each, stream: each.stream.split('#')[0], combines: /^(match\w*|\w*join)\(/.test(each.text) })),
 );
 const stop = computed(() => reached.value.find(({ rows_out }) => rows_out === 0));
+const hasCopies = computed(() =>
+  reached.value.some(({ combines, rows_in }) => !combines && rows_in > props.run.events),
+);
 const verdict = computed(() => {
   const { events, streams, event_types } = props.run;
   if (events === 0) return t('rules.stopped.noEvents');
+  if (stop.value?.combines) return t('rules.stopped.noMatch', { stream: stop.value.stream });
   if (stop.value) return t('rules.stopped.at', { count: stop.value.rows_in, stream: stop.value.stream });
   const starved = streams.find(({ rows_in }) => rows_in === 0);
   if (!starved) return t('rules.stopped.noOutput');
@@ -58,15 +65,17 @@ const why = useAnswer(() =>
         <span class="bar"><span /></span>
       </li>
       <li
-        v-for="({ stream, text, rows_in, rows_out }, index) in reached"
+        v-for="({ stream, text, rows_in, rows_out, combines }, index) in reached"
         :key="index"
         :class="{ 'text-error': !rows_out }"
       >
         <code>{{ stream }} .{{ text }}</code>
-        <span class="number">{{ t('rules.stopped.passed', { passed: rows_out, rows: rows_in }) }}</span>
+        <span v-if="combines" class="number">{{ t('rules.stopped.matches', { count: rows_out }) }}</span>
+        <span v-else class="number">{{ t('rules.stopped.passed', { passed: rows_out, rows: rows_in }) }}</span>
         <span class="bar"><span v-if="rows_out" :style="{ width: share(rows_out) }" /></span>
       </li>
     </ol>
+    <p v-if="hasCopies" class="muted">{{ t('rules.stopped.copies') }}</p>
     <div v-if="stop && !isExplained">
       <v-btn variant="tonal" size="small" @click="isExplained = true">{{ t('rules.stopped.explain') }}</v-btn>
     </div>

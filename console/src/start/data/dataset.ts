@@ -48,6 +48,8 @@ function converted(value: unknown, type: FieldType | undefined): unknown {
   return typeof value === 'string' && value.trim() && Number.isFinite(Number(value)) ? Number(value) : null;
 }
 
+export const isNameable = (name: string) => name !== '' && !/[\r\n]/.test(name);
+
 /** Objects whose keys are data would otherwise give a field for each row. */
 export const fieldsMax = 200;
 
@@ -55,7 +57,7 @@ function columnsOf(rows: Fields[]) {
   const columns = new Map<string, { path: string[]; values: unknown[] }>();
   const add = (fields: Fields, parents: string[], row: number) => {
     for (const [key, value] of Object.entries(fields)) {
-      if (!key || /[\r\n]/.test(key) || Array.isArray(value)) continue; // VPL cannot name or compare it
+      if (!isNameable(key) || Array.isArray(value)) continue; // VPL cannot name or compare it
       const path = [...parents, key];
       const name = path.join('.');
       if (isNested(value)) add(value, path, row);
@@ -100,25 +102,12 @@ export const numbersOf = (field: Field) => field.values.filter((value) => typeof
 export const largest = (numbers: number[]) => numbers.reduce((most, each) => Math.max(most, each), -Infinity);
 export const smallest = (numbers: number[]) => numbers.reduce((least, each) => Math.min(least, each), Infinity);
 
-/** The numbers of the rows that pass `keeps`, for each value of the key. */
-export function partitionsOf(data: Dataset, key: string, keeps: (row: number) => boolean): Map<string, number[]> {
-  const keys = fieldOf(data, key)?.values;
-  const partitions = new Map<string, number[]>();
-  for (const row of data.rows.keys()) {
-    if (!keeps(row) || (keys && keys[row] === undefined)) continue;
-    const name = keys ? textOf(keys[row]) : '';
-    if (!partitions.has(name)) partitions.set(name, []);
-    partitions.get(name)!.push(row);
-  }
-  return partitions;
-}
-
-/** JSON Lines with the given fields, for as many rows as a sandbox request holds. */
-export function sampleOf(data: Dataset, fields: Field[]): { events: string; format: 'jsonl' } {
+/** JSON Lines with the given fields, for as many rows as a sandbox request holds beside `otherBytes`. */
+export function sampleOf(data: Dataset, fields: Field[], otherBytes = 0): { events: string; format: 'jsonl' } {
   const encoder = new TextEncoder();
   const names = fields.map(({ path }) => path[0]);
   let events = '';
-  let bytes = 0;
+  let bytes = otherBytes;
   for (let begin = 0; begin < data.rows.length; begin += 100) {
     const lines = data.rows.slice(begin, begin + 100).map((row, index) => {
       const timestamp = data.hasTimes

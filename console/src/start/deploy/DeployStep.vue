@@ -1,4 +1,4 @@
-<!-- The live source and the name of the pipeline. -->
+<!-- The live source, the destination and the name of the pipeline. -->
 <script setup lang="ts">
 import { mdiAccessPoint, mdiApacheKafka, mdiRocketLaunchOutline, mdiTransitConnectionVariant, mdiWeb } from '@mdi/js';
 import { computed, nextTick, ref } from 'vue';
@@ -14,6 +14,8 @@ import { wordsOf } from '../data/upload';
 import { useGuide } from '../guide';
 import type { Settings } from '../question/questions';
 import { sentenceOf } from '../question/sentence';
+import { connectorOf, masked } from './destination';
+import DestinationPanel from './DestinationPanel.vue';
 import { exampleFields } from './example-event';
 import { historyOf } from './history';
 import { connectionOf, exampleAddresses, type Source } from './source';
@@ -42,14 +44,20 @@ const message = computed(() =>
   }),
 );
 
-function programWith(password: string): string {
+/** The file's last rows would otherwise make every key look silent as soon as live events arrive. */
+const skipsGap = computed(
+  () => importsFile.value && props.settings.question === 'silence' && guide.destination.kind !== 'none',
+);
+
+function program({ hidesSecrets = false } = {}): string {
   const { time_format, time_zone } = guide.options;
-  return guide.program(
-    connectionOf(
-      { ...source, password },
-      props.data.hasTimes ? { time_field: guide.timeField, time_format, time_zone } : {},
-    ),
-  );
+  const time = props.data.hasTimes ? { time_field: guide.timeField, time_format, time_zone } : undefined;
+  const password = hidesSecrets ? source.password && '***' : source.password;
+  return guide.program({
+    connection: connectionOf({ ...source, password }, time ?? {}),
+    destination: connectorOf(hidesSecrets ? masked(guide.destination) : guide.destination),
+    gap: skipsGap.value ? [props.data.timestamps.at(-1)!, new Date().toISOString()] : undefined,
+  });
 }
 
 const form = ref<HTMLFormElement>();
@@ -62,7 +70,7 @@ async function deploy(): Promise<void> {
   const invalid = form.value!.querySelector<HTMLElement>('.v-input--error input');
   if (invalid) return invalid.focus();
   const backfill = importsFile.value ? t('start.deploy.confirmImport', { count: props.data.rows.length }) : undefined;
-  const id = await deployPipeline(name.value.trim(), programWith(source.password), backfill);
+  const id = await deployPipeline(name.value.trim(), program(), backfill, guide.files);
   if (!id) return;
   guide.deployed = { id, name: name.value.trim(), history: backfill ? historyOf(id, props.data) : undefined };
   await guide.deployed.history?.resume();
@@ -104,6 +112,7 @@ async function deploy(): Promise<void> {
         </div>
       </template>
     </Panel>
+    <DestinationPanel v-model="guide.destination" :is-submitted="isSubmitted" />
     <Panel :title="t('start.deploy.pipeline')">
       <div class="stack">
         <p><Words :text="sentenceOf(data, settings)" /></p>
@@ -111,11 +120,12 @@ async function deploy(): Promise<void> {
         <div>
           <v-checkbox v-model="importsFile" :label="t('start.deploy.import', { count: data.rows.length })" />
           <p class="muted">{{ t('start.deploy.importHint') }}</p>
+          <p v-if="skipsGap" class="muted">{{ t('start.deploy.gap') }}</p>
         </div>
         <v-alert v-if="endsInFuture" type="warning" :text="t('start.deploy.future')" />
         <details>
           <summary class="muted cursor-pointer">{{ t('start.trial.program') }}</summary>
-          <pre class="block mt-2" tabindex="0">{{ programWith(source.password && '***') }}</pre>
+          <pre class="block mt-2" tabindex="0">{{ program({ hidesSecrets: true }) }}</pre>
         </details>
       </div>
     </Panel>

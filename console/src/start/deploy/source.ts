@@ -1,6 +1,6 @@
 // The live source of the new pipeline.
 import type { Connection } from '../question/program';
-import { stringLiteral } from '../question/vpl';
+import { argumentsOf, stringLiteral } from '../question/vpl';
 
 export const exampleAddresses = {
   mqtt: 'broker.example.com:1883',
@@ -25,11 +25,6 @@ export const newSource = (): Source => ({
   password: '',
   tls: false,
 });
-
-const argumentsOf = (values: Record<string, string | boolean>) =>
-  Object.entries(values)
-    .flatMap(([name, value]) => (value ? `${name}: ${value === true ? value : stringLiteral(value)}` : []))
-    .join(', ');
 
 /** Undefined for HTTP, which every pipeline accepts. `time` holds the connector's options for timestamps. */
 export function connectionOf(source: Source, time: Record<string, string>): Connection | undefined {

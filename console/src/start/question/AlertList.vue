@@ -2,11 +2,11 @@
 <script setup lang="ts">
 import { mdiMagnifyPlusOutline } from '@mdi/js';
 import { computed, ref } from 'vue';
+import type { Mark } from '@/controls/chart/chart';
 import type { CsvColumn } from '@/controls/csv';
 import ExportButton from '@/controls/ExportButton.vue';
 import { t } from '@/frame/texts';
 import { formatTime, isoTime } from '@/frame/time';
-import type { Mark } from './chart';
 
 const props = defineProps<{ marks: Mark[]; hasTimes: boolean; partial: boolean }>();
 const focus = defineModel<number>();
@@ -15,14 +15,14 @@ const columns = computed((): CsvColumn<Mark>[] => [
   props.hasTimes
     ? { name: 'time', title: t('start.trial.time'), value: ({ time }) => isoTime(time) }
     : { name: 'time', title: t('start.trial.row') },
-  { name: 'message', title: t('start.trial.alert') },
+  { name: 'message', title: t('start.trial.alert'), value: ({ label }) => label },
 ]);
 </script>
 
 <template>
   <div>
     <ul>
-      <li v-for="({ time, message }, index) in marks.slice(0, shown)" :key="index">
+      <li v-for="({ time, label }, index) in marks.slice(0, shown)" :key="index">
         <button
           type="button"
           :title="t('start.trial.zoom')"
@@ -30,7 +30,7 @@ const columns = computed((): CsvColumn<Mark>[] => [
           @click="focus = time === focus ? undefined : time"
         >
           <span class="muted time">{{ hasTimes ? formatTime(time) : t('start.trial.rowNumber', { row: time }) }}</span>
-          <span class="message">{{ message }}</span>
+          <span class="message">{{ label }}</span>
           <v-icon :icon="mdiMagnifyPlusOutline" size="18" class="muted" />
         </button>
       </li>

@@ -19,18 +19,22 @@ import CardChoice from '../CardChoice.vue';
 import { fieldOf, type Dataset, type Field } from '../data/dataset';
 import { choicesOf } from '../format';
 import DurationField from './DurationField.vue';
+import KeyChoice from './KeyChoice.vue';
+import LimitTableFields from './LimitTableFields.vue';
 import NumberField from './NumberField.vue';
 import {
   countMax,
   fieldsFor,
-  keyFields,
   obstacleOf,
   questionNames,
   questions,
   suggested,
+  tableOf,
+  withKey,
   type QuestionName,
   type Settings,
 } from './questions';
+import RepeatWarning from './RepeatWarning.vue';
 import TrialPanel from './TrialPanel.vue';
 
 const props = defineProps<{ data: Dataset }>();
@@ -61,18 +65,17 @@ const fields = computed(() => [
   ...(isFilter.value ? [{ value: '', title: t('start.question.allRows') }] : []),
   ...named(fieldsFor(props.data, settings.value.question)),
 ]);
-const keys = computed(() => [
-  { value: '', title: t('start.question.noKey') },
-  ...named(keyFields(props.data).filter(({ name }) => name !== settings.value.field)),
-]);
 const values = computed(() => choicesOf(fieldOf(props.data, settings.value.field)?.distinct.slice(0, 200) ?? []));
 
 const set = (changes: Partial<Settings>) => (settings.value = { ...settings.value, ...changes });
 /** Other rows need other thresholds. */
 const suggest = (changes: Partial<Settings>) =>
   set(suggested(props.data, settings.value.question, { ...settings.value, ...changes }));
-const ask = (name: QuestionName) =>
-  set(suggested(props.data, name, questions[name].field === question.value.field ? settings.value : {}));
+function ask(name: QuestionName): void {
+  const { key, table } = settings.value;
+  set(suggested(props.data, name, questions[name].field === question.value.field ? settings.value : { key, table }));
+}
+const setKey = (key: string[]) => set(withKey(props.data, settings.value, key));
 </script>
 
 <template>
@@ -106,21 +109,23 @@ const ask = (name: QuestionName) =>
           @update:model-value="set({ duration: $event })"
         />
         <NumberField
-          v-else
+          v-else-if="name !== 'limit' || !tableOf(settings)"
           :model-value="settings[name]"
           :label="t(`start.question.${name}`)"
           :range="name === 'count' ? [2, countMax] : undefined"
           @update:model-value="set({ [name]: $event })"
         />
       </template>
-      <Choice
-        v-if="keys.length > 1"
-        :model-value="settings.key"
-        :label="t('start.question.key')"
-        :items="keys"
-        @update:model-value="set({ key: $event })"
-      />
+      <KeyChoice :model-value="settings.key" :data="data" :except="settings.field" @update:model-value="setKey" />
     </FieldGrid>
+    <RepeatWarning :data="data" :settings="settings" @adopt="setKey" />
+    <LimitTableFields
+      v-if="question.parameters.includes('limit')"
+      :model-value="settings.table"
+      :data="data"
+      :rule-key="settings.key"
+      @update:model-value="set({ table: $event })"
+    />
   </Panel>
   <TrialPanel :data="data" :settings="settings" @adopt="set" />
 </template>

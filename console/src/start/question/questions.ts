@@ -1,7 +1,19 @@
 // The questions on offer, and the settings that the data suggests for each. program.ts has their rules.
 import { textOf } from '@/api/json';
-import { fieldOf, largest, numbersOf, partitionsOf, smallest, type Dataset, type Field } from '../data/dataset';
-import { durationAtLeast, durationAtMost, quantile, upperLimit } from './thresholds';
+import { durationAtLeast, durationAtMost } from '@/controls/chart/chart';
+import { fieldOf, largest, numbersOf, smallest, type Dataset, type Field } from '../data/dataset';
+import {
+  isIdentifier,
+  isState,
+  isWhole,
+  keyFields,
+  keyId,
+  likelyKey,
+  partitionsOf,
+  type Partition,
+} from '../data/keys';
+import { limitsOf, matchingKey, type LimitTable } from './limits';
+import { quantile, upperLimit } from './thresholds';
 
 export type QuestionName = 'above' | 'below' | 'sustained' | 'jump' | 'silence' | 'burst' | 'change' | 'novel';
 export type Parameter = 'limit' | 'count' | 'duration';
@@ -10,9 +22,11 @@ export interface Settings extends Record<Parameter, number> {
   question: QuestionName;
   /** Field names; empty for none. */
   field: string;
-  key: string;
+  key: string[];
   /** The value that a `filter` field must have. */
   value: string;
+  /** Replaces `limit` while tableOf() returns it. */
+  table?: LimitTable;
 }
 
 interface Question {
@@ -29,6 +43,8 @@ interface Question {
 interface Series {
   times: number[];
   values: number[];
+  /** From a table. Infinity if the table lacks the key. */
+  limit?: number;
 }
 
 export const countMax = 100;
@@ -38,9 +54,9 @@ const valuesOf = (series: Series[]) => series.flatMap(({ values }) => values);
 const jumpsOf = (series: Series[]) => series.flatMap(({ values }) => steps(values));
 const gapsOf = (series: Series[]) => series.flatMap(({ times }) => steps(times)).filter((gap) => gap > 0);
 
-function longestExcess(series: Series[], limit: number): number {
+function longestExcess(series: Series[], commonLimit: number): number {
   let longest = 0;
-  for (const { times, values } of series) {
+  for (const { times, values, limit = commonLimit } of series) {
     let since: number | undefined;
     for (const [index, time] of times.entries()) {
       longest = Math.max(longest, time - (since ?? time));
@@ -121,37 +137,63 @@ export const questions: Record<QuestionName, Question> = {
 };
 export const questionNames = Object.keys(questions) as QuestionName[];
 
+/** The table of limits, if the question has a threshold and there is a key to look it up by. */
+export const tableOf = ({ question, key, table }: Settings): LimitTable | undefined =>
+  key.length && questions[question].parameters.includes('limit') ? table : undefined;
+
+/** The settings with another key, to which the columns of the table are matched again. */
+export function withKey(data: Dataset, settings: Settings, key: string[]): Settings {
+  if (keyId(key) === keyId(settings.key)) return settings;
+  const table = settings.table && { ...settings.table, key: matchingKey(settings.table.data, data, key) };
+  return { ...settings, key, table };
+}
+
+/** Each digit of a threshold would otherwise partition the file several times. */
+const recentPartitions = new WeakMap<Dataset, Map<string, Partition[]>>();
+
 /** The rows that the rule examines, for each key. */
-export function rowsOf(data: Dataset, { question, field, key, value }: Settings): Map<string, number[]> {
+export function rowsOf(data: Dataset, { question, field, key, value }: Settings): Partition[] {
   const values = fieldOf(data, field)?.values;
   const role = questions[question].field;
-  return partitionsOf(data, key, (row) => {
-    if (!values) return true;
-    if (role === 'measure') return typeof values[row] === 'number';
-    return values[row] !== undefined && (role !== 'filter' || textOf(values[row]) === value);
-  });
+  const id = JSON.stringify([role, field, key, value]);
+  const recent = recentPartitions.get(data) ?? new Map<string, Partition[]>();
+  const partitions =
+    recent.get(id) ??
+    partitionsOf(data, key, (row) => {
+      if (!values) return true;
+      if (role === 'measure') return typeof values[row] === 'number';
+      return values[row] !== undefined && (role !== 'filter' || textOf(values[row]) === value);
+    });
+  recentPartitions.set(data, new Map([...recent].slice(-3)).set(id, partitions));
+  return partitions;
 }
 
 function seriesOf(data: Dataset, settings: Settings): Series[] {
   const values = (fieldOf(data, settings.field)?.values ?? []) as number[];
-  return [...rowsOf(data, settings).values()].map((rows) => ({
+  const table = tableOf(settings);
+  const limits = table && limitsOf(table);
+  return rowsOf(data, settings).map(({ values: key, rows }) => ({
     times: rows.map((row) => data.times[row]),
     values: rows.map((row) => values[row]),
+    limit: limits && (limits.get(keyId(key)) ?? Infinity),
   }));
 }
 
-const spaced = (name: string) => name.replace(/([a-z])([A-Z])/g, '$1 $2').replaceAll('_', ' ');
-const isIdentifier = ({ name }: Field) => /\b(p?id|nr|no|port|index|zip|plz|code|year|jahr)$/i.test(spaced(name));
-const isEntity = ({ name }: Field) =>
-  /\b(id|ip|sensor|mas?chine|device|gerät|anlage|host|user|card|account|service|station|symbol)$/i.test(spaced(name));
-const isState = ({ name }: Field) => /state|status|zustand|level|result|mode|message|text|line$/i.test(name);
+/** Whether the rule compares a row with the previous one of its key, which a table stores. */
+export const storesLatest = ({ question, key }: Settings) =>
+  key.length > 0 && ['measure', 'category'].includes(questions[question].field ?? '');
+
+/** How long that table stores a silent key: far longer than any gap in the file, so that no result changes. */
+export function retentionOf(data: Dataset, settings: Settings): number {
+  const day = 86_400_000;
+  return day * Math.max(90, Math.ceil((3 * largest([0, ...gapsOf(seriesOf(data, settings))])) / day));
+}
+
 const isSignal = (field: Field) => !isIdentifier(field) && field.distinct.length > 1;
 const preferring = (fields: Field[], test: (field: Field) => boolean) => [
   ...fields.filter(test),
   ...fields.filter((field) => !test(field)),
 ];
-
-export const keyFields = (data: Dataset) => data.fields.filter(({ isTime, distinct }) => !isTime && distinct.length);
 
 /** The fields that a question can be asked about, the most likely first. */
 export function fieldsFor(data: Dataset, question: QuestionName): Field[] {
@@ -162,7 +204,7 @@ export function fieldsFor(data: Dataset, question: QuestionName): Field[] {
       fields.filter((field) => field.type === 'float' && numbersOf(field).length),
       isSignal,
     );
-  const isCode = ({ distinct }: Field) => distinct.length <= 200 && distinct.every((text) => /^-?\d+$/.test(text));
+  const isCode = (field: Field) => field.distinct.length <= 200 && isWhole(field);
   const categories = fields.filter((field) => field.type !== 'float' || isCode(field));
   return preferring(preferring(categories, isState), ({ distinct }) => distinct.length > 1);
 }
@@ -174,27 +216,23 @@ export function obstacleOf(data: Dataset, question: QuestionName): 'time' | 'mea
   return field && field !== 'filter' && !fieldsFor(data, question).length ? field : undefined;
 }
 
-function likelyKey(data: Dataset, except: string): string {
-  const repeats = ({ name, type, distinct, missing }: Field) =>
-    name !== except &&
-    type !== 'bool' &&
-    distinct.length > 1 &&
-    distinct.length <= data.rows.length / 2 &&
-    missing <= data.rows.length / 10;
-  const fields = keyFields(data)
-    .filter(repeats)
-    .sort((one, other) => one.distinct.length - other.distinct.length);
-  const isLabel = (field: Field) => field.type === 'str' && !isState(field) && field.distinct.length <= 20;
-  return (fields.find(isEntity) ?? fields.find(isLabel))?.name ?? '';
+/** The first field that is not needed to tell the sources apart. */
+function likelyField(data: Dataset, question: QuestionName, key?: string[]): string {
+  const fields = fieldsFor(data, question);
+  const likely = key ?? likelyKey(data, '');
+  // A lone column may well be the one to examine, unless the user has made it the key.
+  const taken = key || likely.length > 1 ? likely : [];
+  return (fields.find(({ name }) => !taken.includes(name)) ?? fields.at(0))?.name ?? '';
 }
 
 /** Completes the user's choices from the data. */
 export function suggested(data: Dataset, question: QuestionName, chosen: Partial<Settings> = {}): Settings {
   const isFilter = questions[question].field === 'filter';
-  const field = chosen.field ?? (isFilter ? '' : (fieldsFor(data, question)[0]?.name ?? ''));
-  const key = chosen.key === undefined || (field && chosen.key === field) ? likelyKey(data, field) : chosen.key;
+  const field = chosen.field ?? (isFilter ? '' : likelyField(data, question, chosen.key));
+  const key = !chosen.key || chosen.key.includes(field) ? likelyKey(data, field) : chosen.key;
   const value = chosen.value ?? fieldOf(data, field)?.distinct[0] ?? '';
-  const settings = { question, field, key, value, limit: 0, count: 2, duration: 60_000 };
+  const given = { question, field, key: chosen.key ?? [], value, table: chosen.table };
+  const settings = withKey(data, { ...given, limit: 0, count: 2, duration: 60_000 }, key);
   return { ...settings, ...questions[question].suggest?.(seriesOf(data, settings)) };
 }
 

@@ -29,13 +29,3 @@ export function upperLimit(values: number[], share = Math.min(0.01, 20 / values.
   const high = sorted[rank - 1];
   return roundestBetween(sorted.subarray(2 * rank - 1).find((value) => value < high) ?? least, high);
 }
-
-const roundDurations = [
-  ...[1, 10, 100, 500],
-  ...[1, 2, 5, 10, 30].map((seconds) => seconds * 1000),
-  ...[1, 2, 5, 10, 15, 30].map((minutes) => minutes * 60_000),
-  ...[1, 2, 3, 6, 12].map((hours) => hours * 3_600_000),
-  ...[1, 2, 3, 7, 14, 30, 90, 365].map((days) => days * 86_400_000),
-];
-export const durationAtLeast = (ms: number) => roundDurations.find((each) => each >= ms) ?? roundDurations.at(-1)!;
-export const durationAtMost = (ms: number) => roundDurations.findLast((each) => each <= ms) ?? roundDurations[0];
