@@ -66,13 +66,12 @@ const thresholds = computed(() => {
   const table = tableOf(settings);
   if (!table) return [{ value: settings.limit, label: t('start.question.limit') }];
   const limits = limitsOf(table);
-  const byLimit = Map.groupBy(partitions.value, ({ values }) => limits.get(keyId(values)));
-  const lines = [...byLimit].flatMap(([value, keys]) => {
-    if (value === undefined) return [];
-    const names = shortened(keys.map(({ values }) => keyLabel(values)).join(', '));
-    return { value, label: t('start.limits.line', { limit: formatValue(value), keys: names }) };
+  const limitOf = partitions.value.map(({ values }) => limits.get(keyId(values)));
+  const distinct = [...new Set(limitOf)].filter((limit) => limit !== undefined);
+  return (distinct.length <= linesMax ? distinct : []).map((value) => {
+    const keys = partitions.value.filter((_, index) => limitOf[index] === value).map(({ values }) => keyLabel(values));
+    return { value, label: t('start.limits.line', { limit: formatValue(value), keys: shortened(keys.join(', ')) }) };
   });
-  return lines.length <= linesMax ? lines : [];
 });
 
 const placedMarks = computed(() =>
