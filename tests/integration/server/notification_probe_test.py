@@ -83,6 +83,12 @@ class Probes(Served):
             self.assertEqual(answer["outcome"], "unconfirmed")
             self.assertIn(b"test notification", log.recv(4096))
 
+    def test_a_destination_that_never_responds(self) -> None:
+        with socket.create_server(("127.0.0.1", 0)) as mute:
+            answer = self.probe(alerting(f'http(url: "http://127.0.0.1:{mute.getsockname()[1]}/", timeout: 1h)'))
+        self.assertEqual(answer["outcome"], "unconfirmed")
+        self.assertIn("did not respond", answer["cause"])
+
     def test_the_request_must_select_one_destination(self) -> None:
         two = self.webhook + f'connector Chat = slack(webhook_url: "{self.url}/chat")\nstream Cold = T .alert(to: Chat)\n'
         data_sink = f'connector Data = http(url: "{self.url}")\nstream S = T .to(Data)\n'

@@ -220,7 +220,7 @@ export function programOf(data: Dataset, settings: Settings, wording: Wording, l
     count: settings.count,
     duration,
     outsideGap: gap
-      ? `.where(event_time() <= @${gap[0]} or event_time() > @${gap[1]})  # from the end of the file to the deployment`
+      ? `.where(event_time() <= @${gap[0]} or event_time() > @${gap[1]})  # not between the file and the deployment`
       : '',
     hasTimestampColumn: columnNames(data).includes('timestamp'),
     name,
