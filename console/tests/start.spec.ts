@@ -96,7 +96,7 @@ test('results are charted, and an empty result is explained here and in the edit
   const stopped = panel(page, 'Where the rows stopped');
   await page.getByLabel('Threshold', { exact: true }).fill('120,5');
   await expect(stopped).toContainText(
-    /highest value is 99.2.*847 rows reached.*celsius > 120.5.*0 of 847.*Nearest miss/s,
+    /highest value is 99.2.*847 rows reached.*celsius > .*0 of 847.*Nearest miss.*120.5/s,
   );
   await check();
   await picture('start-nothing');

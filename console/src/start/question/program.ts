@@ -19,7 +19,7 @@ export interface Live {
   gap?: [from: string, to: string];
 }
 
-/** `message` may use {field}, {limit}, {duration}, {events} and {subject}, and the outputs of the rule. */
+/** `message` may use {field}, {duration}, {events} and {subject}, and the outputs of the rule. */
 export interface Wording {
   message: string;
   /** For a key that the table of limits lacks. It may use {file}. */
@@ -48,7 +48,7 @@ interface Terms {
   latest(...outputs: string[]): string;
   /** An output of that table, by default `value`. Without a key there is no table, and this is the previous value. */
   previous(output?: string): string;
-  /** Emits the key, as seen through `alias`, with the given outputs and a limit from a table, and raises the alert. */
+  /** Emits the key, as seen through `alias`, with the given outputs and any limit, and raises the alert. */
   report(alias: string, ...outputs: string[]): string[];
 }
 
@@ -65,7 +65,7 @@ function crossing(x: Terms, name: string, sign: '>' | '<', ...rest: string[]): s
 const reportValue = (x: Terms) => x.report('', `value: ${x.field}`);
 const reportChange = (x: Terms) => x.report('', `before: ${x.previous()}`, `value: ${x.field}`);
 /** An absence without any partition causes a warning, because the key is usually missing by mistake. */
-const absencePartition = (x: Terms) => x.partition || '.partition_by("all")  # all rows together';
+const absencePartition = (x: Terms) => x.partition || '.partition_by("")  # all rows together';
 /** A column named `timestamp` would hide the time of the first event, so this counts back from the deadline. */
 const sinceStart = (x: Terms) => `since: event_time() - ${x.duration}`;
 
@@ -191,15 +191,16 @@ export function programOf(data: Dataset, settings: Settings, wording: Wording, l
   const keyThrough = (alias: string) => tuple(key.map((each) => alias + each));
   const keyAs = (alias: string) => key.map((each, index) => `${outputs[index]}: ${alias}${each}`);
   const table = tableOf(settings);
+  const hasLimit = questions[settings.question].parameters.includes('limit');
   const limitOf = (alias: string) =>
-    table ? `${name('Limits')}[${keyThrough(alias)}].${identifier(table.column)}` : numberLiteral(settings.limit);
+    table ? `${name('Limits')}[${keyThrough(alias)}].${identifier(table.column)}` : name('threshold');
   const duration = durationLiteral(settings.duration);
   const constants = {
     field: settings.field,
     duration,
     events: String(settings.count),
     subject: subjectOf(data, settings),
-    ...(table ? { file: table.file.path } : { limit: limitOf('') }),
+    file: table?.file.path,
   };
   const alert = (message: string, ...more: string[]) => {
     const prefix = key.length ? `${outputs.map((each) => `{${each}}`).join(' / ')}: ` : '';
@@ -236,7 +237,7 @@ export function programOf(data: Dataset, settings: Settings, wording: Wording, l
         : '',
     previous: (output = 'value') => (key.length ? `${name('Latest')}[${tuple(key)}].${output}` : `prev(${field})`),
     report: (alias, ...more) => [
-      `.emit(${[...keyAs(alias), ...more, ...(table ? [`limit: ${limitOf(alias)}`] : [])].join(', ')})`,
+      `.emit(${[...keyAs(alias), ...more, ...(hasLimit ? [`limit: ${limitOf(alias)}`] : [])].join(', ')})`,
       alert(wording.message),
     ],
   };
@@ -248,6 +249,7 @@ export function programOf(data: Dataset, settings: Settings, wording: Wording, l
     connection && terms.stream('Input', `${identifier(data.eventType)}.from(${name('Source')}, ${connection.from})`),
     table &&
       `table ${name('Limits')} = file(${stringLiteral(table.file.path)}) .key(${table.key.map(identifier).join(', ')})`,
+    hasLimit && !table && `const ${terms.limit} = ${numberLiteral(settings.limit)}`,
     `# Cookbook: ${questions[settings.question].recipe}\n${first}`,
     ...rest,
     table &&
