@@ -208,7 +208,9 @@ std::string nearly(const AlertPageFacts& facts, std::size_t open) {
   std::string out;
   if (!facts.why_not_note.empty()) out += fmt::format("<p class=\"note\">{}</p>\n", escaped(facts.why_not_note));
   for (const WhyNot& rule : facts.why_not) {
-    for (const std::string& change : rule.changes) out += fmt::format("<p class=\"advice\"><b>{}</b> would have matched with {}</p>\n", escaped(rule.stream), sentence_markup(change));
+    for (const std::string& change : rule.changes)
+      out += fmt::format("<p class=\"advice\"><b>{}</b> would have matched {}</p>\n", escaped(rule.stream),
+                         sentence_markup(change));
     for (const NearMiss& miss : rule.runs) {
       const std::string fields = words_of(told_fields(miss.run.events.back()));
       Card card{.style = "near",

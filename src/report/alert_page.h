@@ -21,7 +21,7 @@ struct WhyNot {
   std::string stream;
   std::vector<NearMiss> runs;         // the nearest first
   std::string others;                 // what became of further ones
-  std::vector<std::string> changes;   // that alone would have given a match; the nearest first
+  std::vector<std::string> changes;   // each continues "would have matched"; the nearest first
   std::vector<std::string> findings;  // names that no event has, events that stayed before the pattern
 };
 

@@ -210,9 +210,10 @@ const std::vector<NamedShape>& named_shapes() {
        "{severity: text, message: text, hint?: text, code: text, start_line: int, start_col: int, end_line: int, "
        "end_col: int}",
        "An error or warning in a program, with its source range."},
-      {"TrialEvent", "{position: int, timestamp: time, event_type: text, fits: bool, step?: int, fields: any}",
+      {"TrialEvent",
+       "{position: int, timestamp: time, event_type: text, fits: bool, step?: int, fields: any, types?: any}",
        "An event as seen by a rule. `fits` indicates that the event matches the query. `step` is the zero-based index "
-       "of the step that matched it."},
+       "of the step that matched it. `types` maps fields in nanoseconds to `time` or `duration`."},
       {"Reason", "{condition: text, found?: text, left?: any, right?: any}",
        "A condition or bound that was not met, with the actual values."},
       {"RefusedEvent", "{event: TrialEvent, step: int, reasons: [Reason]}", "An event that a pattern step rejected."},
@@ -229,10 +230,12 @@ const std::vector<NamedShape>& named_shapes() {
        "refused: int, refusals: [RefusedEvent]}], other_runs: any, not_opened: [RefusedEvent], not_opened_count: int, "
        "nearest_miss?: {steps_matched: int, summary: text, event?: TrialEvent, reasons: [Reason]}, changes_tried: int, "
        R"(changes: [{kind: "bound" | "condition" | "count" | "negation" | "policy" | "filter" | "operator", )"
-       "change: text, timestamp: time, positions: [int]}], notes: [text]}",
+       "change: text, timestamp: time, positions: [int], removed_events?: {positions: [int], negation: text, "
+       "examples: [TrialEvent]}}], notes: [text]}",
        "The output of `varpulis whynot --json`. `runs` lists the closest partial matches. Each entry of `changes` "
        "would produce a match on its "
-       "own. `events`, `went_into` and `other_runs` map names to counts."},
+       "own; with `removed_events`, it removes all of these input events and leaves the rule unchanged. `events`, "
+       "`went_into` and `other_runs` map names to counts."},
       {"BacktestPeriod", "{from: time, to: time, events: int, incidents: int}",
        "The training set or test set of a backtest."},
       {"BacktestScore",

@@ -40,7 +40,7 @@ struct Reason {
   std::optional<SourceSpan> at;  // of the condition in the program
   bool is_negation = false;      // an event of a preceding NOT bars the step
   std::optional<double> distance = {};  // see distance_of()
-  std::string as_found = {};            // VPL that holds for exactly these values; empty unless both are numbers
+  std::string as_found = {};            // VPL that holds for exactly these values; empty unless both are amounts
 };
 
 /// How far an event was from being accepted. Less is nearer.
@@ -112,6 +112,16 @@ struct FoundMatch {
   std::optional<Stop> stop;  // else what stopped it
 };
 
+/// Input events that prevent a match. All of them must be removed.
+struct Removal {
+  static constexpr std::size_t examples_max = 5;
+
+  std::set<std::uint64_t> positions = {};
+  std::vector<EventPtr> examples = {};  // the first ones
+  EventTime until = {};                 // the time of the last one
+  std::string negation = {};            // that forbids them
+};
+
 /// A change of the rule, or of the input, that alone would have given a match.
 struct Change {
   enum class Kind : std::uint8_t { bound, condition, count, negation, policy, filter, operation };
@@ -120,6 +130,7 @@ struct Change {
   EventTime time;                           // of the match
   std::vector<std::uint64_t> positions;     // of its events
   double cost = 0;                          // how far from the rule, among changes of its kind
+  Removal removal = {};                     // no positions: the rule is changed
 };
 
 /// An attempt to produce output, and why it failed.

@@ -7,7 +7,9 @@
 #include "data/duration_text.h"
 #include "whynot/distance.h"
 #include "whynot/firings.h"
+#include "whynot/forbidden_events.h"
 #include "whynot/relaxation.h"
+#include "whynot/run_text.h"
 #include "whynot/wording.h"
 
 namespace varpulis::whynot {
@@ -52,12 +54,25 @@ class Search {
     if (has_too_many_)
       answer_.notes.push_back(fmt::format(
           "for changes that produce more than {} matches, only the first matches were examined", Firings::firings_max));
-    std::ranges::stable_sort(answer_.changes, {}, [](const Change& change) { return std::make_pair(tier(change), change.cost); });
+    sort_changes();
     answer_.changes_tried = all.size();
     return {};
   }
 
  private:
+  /// If forbidden events ended a partial match, their removal is nearer than a condition that starts a different one.
+  void sort_changes() {
+    const bool removes_events =
+        std::ranges::any_of(answer_.changes, [](const Change& each) { return !each.removal.positions.empty(); });
+    std::set<std::uint64_t> starts;
+    for (const Run& each : answer_.runs) starts.insert(each.events.front().event->position);
+    std::ranges::stable_sort(answer_.changes, {}, [&](const Change& change) {
+      const bool is_unrelated =
+          removes_events && change.removal.positions.empty() && !starts.contains(change.positions.front());
+      return std::make_tuple(is_unrelated, tier(change), change.cost);
+    });
+  }
+
   /// Amounts are nearer than parts that are left out, and these than what must be equal.
   static int tier(const Change& change) {
     switch (change.kind) {
@@ -74,9 +89,15 @@ class Search {
   static constexpr double unequal = 1e300;
 
   /// What comes out of the rule with these edits and did not before.
-  Result<std::vector<Firing>> firings(std::vector<Edit> edits, bool drops_absence = false) {
+  Result<std::vector<Firing>> firings(std::vector<Edit> edits, bool drops_absence = false,
+                                      std::set<std::uint64_t> removed = {}) {
     ++tried_;
-    const ChangedRule changed{.name = rule_.name, .edits = std::move(edits), .drops_absence = drops_absence, .known_events = known_events_, .known = known_};
+    const ChangedRule changed{.name = rule_.name,
+                              .edits = std::move(edits),
+                              .drops_absence = drops_absence,
+                              .removed = std::move(removed),
+                              .known_events = known_events_,
+                              .known = known_};
     VARPULIS_TRY(FoundFirings fresh, find_firings(of_, program_, changed, setting_, slack_));
     if (!pattern_ && fresh.some.size() <= answer_.came_out) fresh.some.clear();
     has_too_many_ = has_too_many_ || fresh.has_too_many;
@@ -91,7 +112,7 @@ class Search {
       case Kind::count: return add_count(relaxation, found);
       case Kind::condition:
       case Kind::filter: return add_condition(relaxation, found);
-      case Kind::negation: add_negation(relaxation, found); return {};
+      case Kind::negation: return add_negation(relaxation, found);
       case Kind::policy:
       case Kind::operation: add(relaxation.kind, fmt::format("without `{}`", relaxation.text), found.front(), 1); return {};
     }
@@ -125,8 +146,9 @@ class Search {
                                  .left = data::Value::duration(elapsed(first.time, last.time)),
                                  .right = data::Value::duration(bound),
                                  .why = {}};
-    Miss miss{.summary = fmt::format("event {} at {} was too late to complete the match that started with event {}",
-                                     last.position, format_time(last.time), first.position)};
+    Miss miss{.summary = fmt::format("the {} was too late to complete the match that started with the {}",
+                                     event_name(pattern_->steps[last.step].type, last.time, last.position),
+                                     event_name(pattern_->steps[first.step].type, first.time, first.position))};
     miss.reasons.push_back(reason_of(late, *pattern_, last.step));
     miss.gap = gap_of(miss.reasons);
     std::vector<std::uint64_t> taken(pattern_->steps.size());
@@ -168,13 +190,18 @@ class Search {
       if (static_cast<std::uint32_t>(taken) < relaxation.count) most = std::max(most, static_cast<std::uint32_t>(taken));
     }
     if (most == 0) return {};
-    std::string text = fmt::format("{}", most);
-    if (relaxation.edits.front().text.find(',') != std::string::npos) text += fmt::format(",{}", relaxation.count);
-    VARPULIS_TRY(const std::vector<Firing> exact, firings(relaxation.with(text)));
+    // An exact count becomes a range only if the lower count is not enough.
+    const bool is_exact = relaxation.edits.front().text.find(',') != std::string::npos;
+    std::string amount = std::to_string(most);
+    VARPULIS_TRY(std::vector<Firing> exact, firings(relaxation.with(amount)));
+    if (exact.empty() && is_exact) {
+      amount = fmt::format("{} to {}", most, relaxation.count);
+      VARPULIS_TRY(exact, firings(relaxation.with(fmt::format("{},{}", most, relaxation.count))));
+    }
     if (exact.empty()) return {};
     const std::string& type = pattern_->steps[*relaxation.step].type;
     add(Kind::count,
-        fmt::format("{} {} instead of {}: {} needed", most, type, relaxation.count,
+        fmt::format("{} {} instead of {}: {} needed", amount, type, relaxation.count,
                     times(relaxation.count - most, type)),
         exact.front(), static_cast<double>(relaxation.count - most) / relaxation.count);
     return {};
@@ -255,9 +282,28 @@ class Search {
     }
     VARPULIS_TRY(const bool has_nearer, add_nearer(relaxation, best_cost));
     if (has_nearer) return {};
-    if (best_reason && !best_reason->found.empty()) add_held(relaxation, *best_reason, *best);
-    else add(relaxation.kind, fmt::format("without `{}`", relaxation.text), *best, best_cost);
+    if (best_reason && !best_reason->as_found.empty()) {
+      VARPULIS_TRY(const bool is_enough, add_if_enough(relaxation, *best_reason, best->positions()));
+      if (is_enough) return {};
+    } else if (best_reason && !best_reason->distance && !best_reason->found.empty()) {
+      add_held(relaxation, *best_reason, *best);
+      return {};
+    }
+    add(relaxation.kind, fmt::format("without `{}`", relaxation.text), *best, unequal);
     return {};
+  }
+
+  /// Naming a distance claims that it suffices, but the match may need further events that are further off. So this
+  /// admits only the named values. `preferred`: the positions of the match to show, if it is among the results.
+  Result<bool> add_if_enough(const Relaxation& relaxation, const Reason& reason,
+                             const std::vector<std::uint64_t>& preferred) {
+    const std::string_view condition = program_.sources.text(relaxation.edits.front().at);
+    VARPULIS_TRY(const std::vector<Firing> exact,
+                 firings(relaxation.with(fmt::format("(({}) or ({}))", condition, reason.as_found))));
+    if (exact.empty()) return false;
+    const auto same = std::ranges::find(exact, preferred, &Firing::positions);
+    add_held(relaxation, reason, same == exact.end() ? exact.front() : *same);
+    return true;
   }
 
   void add_held(const Relaxation& relaxation, const Reason& reason, const Firing& firing) {
@@ -292,27 +338,39 @@ class Search {
     const SourceSpan condition = *relaxation.reason.at;
     for (const auto& [distance, reason] : sole_failures(condition)) {
       if (distance >= known_distance || tried_ >= tried_max) break;
-      const std::string widened = fmt::format("(({}) or ({}))", program_.sources.text(condition), reason->as_found);
-      VARPULIS_TRY(const std::vector<Firing> exact, firings(relaxation.with(widened)));
-      if (exact.empty()) continue;
-      add_held(relaxation, *reason, exact.front());
-      return true;
+      VARPULIS_TRY(const bool is_enough, add_if_enough(relaxation, *reason, {}));
+      if (is_enough) return true;
     }
     return false;
   }
 
   // ---- Negations ----
 
-  void add_negation(const Relaxation& relaxation, const std::vector<Firing>& found) {
-    for (const Firing& each : found) {
-      for (const Run& run : answer_.runs) {
-        if (run.end != catalog::PatternObserver::End::cancelled || !run.ended_by || run.events.front().event->position != each.events.front().position) continue;
-        add(Kind::negation, fmt::format("without the {} at {} (event {}), which `{}` forbids", run.ended_by->type, format_time(run.ended_by->time),
-                                        run.ended_by->position, relaxation.text), each, 0);
-        return;
-      }
+  /// Prefers the fewest events whose removal gives a match; otherwise the negation itself has to go.
+  Result<void> add_negation(const Relaxation& relaxation, std::vector<Firing> found) {
+    constexpr std::size_t attempts_max = 2;
+    if (found.size() > Firings::examples_max) found.resize(Firings::examples_max);
+    ++tried_;
+    VARPULIS_TRY(const std::vector<Removal> removals, forbidden_events(of_, program_, rule_.name, setting_, found));
+    std::vector<std::size_t> order;
+    for (std::size_t i = 0; i < removals.size(); ++i) {
+      if (!removals[i].positions.empty()) order.push_back(i);
+    }
+    std::ranges::stable_sort(order, {}, [&](std::size_t i) { return removals[i].positions.size(); });
+    if (order.size() > attempts_max) order.resize(attempts_max);
+    for (const std::size_t i : order) {
+      VARPULIS_TRY(const std::vector<Firing> exact, firings({}, false, removals[i].positions));
+      if (exact.empty()) continue;
+      const auto same = std::ranges::find(exact, found[i].positions(), &Firing::positions);
+      Removal removal = removals[i];
+      removal.negation = relaxation.text;
+      const double cost = 1 - (1 / static_cast<double>(removal.positions.size()));
+      add(Kind::negation, removal_text(removal), same == exact.end() ? exact.front() : *same, cost);
+      answer_.changes.back().removal = std::move(removal);
+      return {};
     }
     add(Kind::negation, fmt::format("without `{}`", relaxation.text), found.front(), 1);
+    return {};
   }
 
   const Case& of_;

@@ -5,7 +5,7 @@
 
 namespace varpulis::whynot {
 
-/// Passes over the input that looking for changes may take; what is left untried is told.
+/// After this many passes over the input no further change is tried, and a note says so.
 inline constexpr std::uint64_t changes_tried_max = 32;
 
 /// Finds single changes of the rule with which a match would have come out that concerns the question and did not. Each is tried by running the

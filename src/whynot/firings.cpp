@@ -74,7 +74,7 @@ Result<FoundFirings> find_firings(const Case& of, const engine::Compilation& pro
   if (!changed.plan) return FoundFirings();  // not a program any more: nothing to learn from it
   const auto run = [&](const engine::Compilation& compiled, Arrangement arrangement, Spectator& spectator) {
     arrangement.drops_absence = rule.drops_absence;
-    return replay(of, arranged(*compiled.plan, rule.name, arrangement), spectator);
+    return replay(of, arranged(*compiled.plan, rule.name, arrangement), spectator, rule.removed);
   };
   const plan::Stage& stage = *std::ranges::find(changed.plan->stages, rule.name, &plan::Stage::name);
   const catalog::PatternPtr pattern = pattern_of(stage);

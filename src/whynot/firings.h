@@ -29,6 +29,7 @@ struct ChangedRule {
   std::string_view name;
   std::vector<Edit> edits;     // of the program
   bool drops_absence = false;  // Arrangement::drops_absence
+  std::set<std::uint64_t> removed = {};  // positions of input events
   // Matches that are not asked for: by SurveyedMatch::events, and by the positions of all events.
   const std::set<std::vector<std::int64_t>>& known_events;
   const std::set<std::vector<std::uint64_t>>& known;

@@ -83,7 +83,7 @@ void Inspection::check_filters(std::string_view type, const data::Rows& rows, co
         dropped.set(i, value.kind() != data::Kind::boolean || !value.as_boolean());
       });
       stopped({.stream = stream_of(stage),
-               .by = fmt::format("{} where {}", input.type, input.filter->text()),
+               .by = fmt::format("{} where {}", written_name(input.type), input.filter->text()),
                .depth = depth_of_inputs(plan_, stage)},
               rows, dropped, input.conjuncts);
     }
@@ -453,9 +453,9 @@ void Inspection::conclude(Answer& answer) {
   }
   if (matches_counted_ > 0) {
     answer.notes.push_back(
-        fmt::format("{} stopped matches were only counted, so a nearer miss may exist. Hint: narrow the search with "
+        fmt::format("{} stopped {} only counted, so a nearer miss may exist. Hint: narrow the search with "
                     "--where or --around",
-                    matches_counted_));
+                    matches_counted_, matches_counted_ == 1 ? "match was" : "matches were"));
   }
   if (!compares_all()) {
     answer.notes.push_back(fmt::format(
@@ -464,10 +464,10 @@ void Inspection::conclude(Answer& answer) {
         comparisons_max, attended_max));
   }
   if (left_out_ > 0) {
-    answer.notes.push_back(fmt::format(
-        "{} more partial matches were not examined, because {} were already open. Hint: narrow the search with "
-        "--where or --around",
-        left_out_, runs_open_max));
+    answer.notes.push_back(
+        fmt::format("{} more partial {} not examined, because {} were already open. Hint: narrow the search with "
+                    "--where or --around",
+                    left_out_, left_out_ == 1 ? "match was" : "matches were", runs_open_max));
   }
 }
 

@@ -178,6 +178,26 @@ TEST(WhyNot, an_event_that_must_not_come) {
   }
 }
 
+TEST(WhyNot, all_forbidden_events_are_removed_across_epochs) {
+  std::string events = "@0s A {u: 1}\n";
+  for (int i = 1; i <= 6000; ++i) events += fmt::format("@{}ms C {{u: {}}}\n", i, i % 2);
+  const Answer answer = ask("stream R = A as a -> NOT C where u == a.u -> B as b .within(1m) .emit()\n",
+                            events + "@10s B {u: 1}\n@11s C {u: 1}\n");
+  ASSERT_EQ(answer.changes.size(), 1U);
+  EXPECT_EQ(answer.changes.front().removal.positions.size(), 3000U);
+  EXPECT_EQ(answer.changes.front().positions, (std::vector<std::uint64_t>{0, 6001}));
+}
+
+TEST(WhyNot, a_distance_is_named_for_times_and_durations) {
+  const std::string events = "@0s A {}\n@8s B {}\n";
+  EXPECT_EQ(first_change(ask(
+                "stream R = A as a -> B as b .within(1m) .where(b.timestamp - a.timestamp > 10s) .emit()\n", events)),
+            "if `b.timestamp - a.timestamp > 10s` had held: 8s is 2s below 10s");
+  const std::string change =
+      first_change(ask("stream R = B .where(timestamp > @1970-01-01T00:00:10Z) .emit()\n", events));
+  EXPECT_NE(change.find("had held: 1970-01-01T00:00:08Z is 2s below"), std::string::npos) << change;
+}
+
 TEST(WhyNot, an_event_that_a_strict_run_does_not_take) {
   const Answer answer = ask("stream R = A as a -> B as b .within(1m) .strict() .emit()\n", "@0s A {u: 1}\n@1s A {u: 2}\n@3s B {u: 1}\n", "u == 1");
   EXPECT_EQ(answer.runs.front().end, End::broken);

@@ -18,9 +18,9 @@ Miss miss_of_run(const Run& run, const catalog::PatternDescription& pattern) {
     miss.reasons = run.nearest->reasons;
     return miss;
   }
-  miss.summary = fmt::format("after {}, {}", run.reached, ending_text(run));
+  miss.summary = fmt::format("after {}, {}", run.reached, ending_summary(run));
   if (!run.waited_for.empty()) miss.summary += "; expected " + run.waited_for.front();
-  miss.event = run.events.back().event;
+  miss.event = is_ended_by_event(run) ? run.ended_by : run.events.back().event;
   return miss;
 }
 

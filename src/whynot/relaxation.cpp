@@ -21,6 +21,18 @@ bool awaits_absence(const catalog::PatternPart& part) {
   return !part.absent.empty() || std::ranges::any_of(part.gaps, is_last) || std::ranges::any_of(part.parts, awaits_absence);
 }
 
+std::string on_one_line(std::string_view source) {
+  std::string text;
+  bool is_indentation = false;
+  for (const char each : source) {
+    const bool is_break = each == '\n' || each == '\r';
+    if (is_break && !is_indentation) text += ' ';
+    is_indentation = is_break || (is_indentation && (each == ' ' || each == '\t'));
+    if (!is_indentation) text += each;
+  }
+  return text;
+}
+
 class Collector {
  public:
   Collector(const engine::Compilation& program, const plan::Stage& rule, const Answer& seen) : program_(program), rule_(rule), seen_(seen) {
@@ -81,7 +93,12 @@ class Collector {
     if (step.negated) {
       if (number_ < pattern_->steps.size() && catalog::is_silence(pattern_->steps[number_])) ++number_;
       const bool has_condition = step.filter != nullptr;
-      add_negation("NOT " + step.type.text, has_condition ? step.filter->at : SourceSpan{.file = step.type.at.file, .begin = step.type.at.end, .end = step.type.at.end},
+      std::string text = "NOT " + step.type.text;
+      if (has_condition) text += fmt::format(" where {}", on_one_line(program_.sources.text(step.filter->at)));
+      add_negation(std::move(text),
+                   has_condition
+                       ? step.filter->at
+                       : SourceSpan{.file = step.type.at.file, .begin = step.type.at.end, .end = step.type.at.end},
                    has_condition ? "false" : " where false");
       return;
     }

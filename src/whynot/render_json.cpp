@@ -7,12 +7,21 @@ namespace varpulis::whynot {
 namespace {
 
 JsonObject event(const Event& of) {
-  return JsonObject()
-      .set("position", of.position)
+  JsonObject json;
+  json.set("position", of.position)
       .set("timestamp", format_time(of.time))
       .set("event_type", of.type)
       .set("fits", of.fits)
       .set_json("fields", data::to_json(data::Value::map(of.fields)));
+  JsonObject types;
+  bool has_types = false;
+  for (const auto& [name, value] : of.fields.entries()) {
+    if (value.kind() != data::Kind::timestamp && value.kind() != data::Kind::duration) continue;
+    types.set(name, std::string_view(value.kind() == data::Kind::timestamp ? "time" : "duration"));
+    has_types = true;
+  }
+  if (has_types) json.set("types", types);
+  return json;
 }
 
 JsonObject reason(const Reason& of) {
@@ -96,12 +105,21 @@ JsonObject match(const FoundMatch& of) {
   return json;
 }
 
-JsonObject change(const Change& of) {
+JsonObject removal_json(const Removal& of) {
   return JsonObject()
-      .set("kind", name(of.kind))
+      .set("positions", JsonList::of(of.positions))
+      .set("negation", of.negation)
+      .set("examples", JsonList::of(of.examples, [](const EventPtr& each) { return event(*each); }));
+}
+
+JsonObject change(const Change& of) {
+  JsonObject json;
+  json.set("kind", name(of.kind))
       .set("change", of.text)
       .set("timestamp", format_time(of.time))
       .set("positions", JsonList::of(of.positions));
+  if (!of.removal.positions.empty()) json.set("removed_events", removal_json(of.removal));
+  return json;
 }
 
 JsonObject miss_json(const Miss& of) {

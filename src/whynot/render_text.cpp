@@ -1,7 +1,6 @@
 #include "whynot/render_text.h"
 
 #include <algorithm>
-#include <map>
 
 #include "base/digits.h"
 #include "base/display_width.h"
@@ -14,35 +13,6 @@ namespace {
 constexpr std::size_t events_shown_max = 8;    // of one run: first and last ones
 constexpr std::size_t refusals_shown_max = 3;
 constexpr std::size_t changes_shown_max = 5;
-
-std::string positions_text(const std::vector<std::uint64_t>& positions) {
-  constexpr std::size_t shown_max = 12;
-  std::string text;
-  for (std::size_t i = 0; i < positions.size(); ++i) {
-    if (positions.size() > shown_max && i == shown_max / 2) {
-      i = positions.size() - shown_max / 2;
-      text += ", ...";
-    }
-    text += fmt::format("{}{}", text.empty() ? "" : ", ", positions[i]);
-  }
-  return fmt::format("event{} {}", positions.size() == 1 ? "" : "s", text);
-}
-
-/// The keys of Answer::others are released JSON member names; the text report shows the standard terms.
-std::string_view outcome_label(std::string_view key) {
-  static const std::map<std::string_view, std::string_view> labels = {
-      {"ran out of time", "timed out"},
-      {"were ended by an event of a NOT", "canceled by a negated event"},
-      {"were ended by an event that they did not take", "ended by a non-matching event"},
-      {"gave way to a later first event", "replaced by a later first event"},
-      {"were dropped when another one matched", "discarded because another match completed"},
-      {"were given up to make room", "evicted at the memory limit"},
-      {"were open when the input ended", "still open when the input ended"},
-      {"began while many others were open, and were not looked at", "not examined, because too many were open"},
-  };
-  const auto found = labels.find(key);
-  return found == labels.end() ? key : found->second;
-}
 
 class Text {
  public:
@@ -130,7 +100,9 @@ class Text {
         line("  consumed by a later operator and not tracked further");
       }
     }
-    if (answer_.matches_seen > answer_.matches.size()) line("\n{} more matches", answer_.matches_seen - answer_.matches.size());
+    if (answer_.matches_seen <= answer_.matches.size()) return;
+    const std::uint64_t more = answer_.matches_seen - answer_.matches.size();
+    line("\n{} more match{}", more, more == 1 ? "" : "es");
   }
 
   // ---- Runs ----
@@ -204,7 +176,7 @@ class Text {
       else line("     at {}, with {}", format_time(change.time), positions_text(change.positions));
     }
     if (answer_.changes.size() > changes_shown_max)
-      line("  and with {} more changes (--json lists them)", answer_.changes.size() - changes_shown_max);
+      line("  and with {} (--json lists all)", counted(answer_.changes.size() - changes_shown_max, "more change"));
   }
 
   /// What the nearest run lacked.

@@ -4,6 +4,7 @@
 
 #include "engine/epoch_size.h"
 #include "whynot/entrance.h"
+#include "whynot/thinned_input.h"
 
 namespace varpulis::whynot {
 namespace {
@@ -31,7 +32,8 @@ class Counting final : public Spectator {
   std::uint64_t count_ = 0, most_ = 1;
 };
 
-Result<void> replay(const Case& of, std::shared_ptr<const plan::Plan> plan, Spectator& spectator, std::uint64_t matches_max) {
+Result<void> replay(const Case& of, std::shared_ptr<const plan::Plan> plan, Spectator& spectator, ThinnedInput input,
+                    std::uint64_t matches_max) {
   VARPULIS_TRY(const std::unique_ptr<codec::EventReader> reader, of.open_events(*plan));
   // Matches are told of when their epoch is over, and the spectator can put an end to it only then.
   const std::size_t events_max = std::min(engine::epoch_events_max(*plan), batch_size);
@@ -51,6 +53,7 @@ Result<void> replay(const Case& of, std::shared_ptr<const plan::Plan> plan, Spec
     }
     if (builder.positions() == 0) continue;
     epoch = builder.finish();
+    input.apply(epoch);
     goes_on = spectator.before(epoch);
     if (goes_on) engine.feed(epoch);
   }
@@ -60,16 +63,17 @@ Result<void> replay(const Case& of, std::shared_ptr<const plan::Plan> plan, Spec
 
 }  // namespace
 
-Result<void> replay(const Case& of, std::shared_ptr<const plan::Plan> plan, Spectator& spectator) {
+Result<void> replay(const Case& of, std::shared_ptr<const plan::Plan> plan, Spectator& spectator,
+                    const std::set<std::uint64_t>& removed) {
   std::uint64_t matches_max = engine::EngineOptions().matches_max;
   if (records_subsets(*plan)) {
     // Each run that an event completes has subsets of its own, and there can be thousands.
     constexpr std::uint64_t of_event_max = 100'000, of_run_min = 64;
     Counting runs;
-    VARPULIS_CHECK(replay(of, plan, runs, 1));
+    VARPULIS_CHECK(replay(of, plan, runs, ThinnedInput(removed), 1));
     matches_max = std::clamp(of_event_max / runs.most(), of_run_min, matches_max);
   }
-  return replay(of, std::move(plan), spectator, matches_max);
+  return replay(of, std::move(plan), spectator, ThinnedInput(removed), matches_max);
 }
 
 Result<std::optional<EventTime>> first_time(const Case& of, const plan::Plan& plan) {

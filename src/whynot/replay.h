@@ -1,4 +1,6 @@
 #pragma once
+#include <set>
+
 #include "engine/silent_sink.h"
 #include "whynot/setting.h"
 
@@ -19,8 +21,9 @@ class Spectator : public engine::SilentSink, public runtime::StageObserver {
 };
 
 /// One pass over the input from its beginning. Events of types that the program does not read have rows too, so that they can be looked at.
-/// The end of the input is told to the program unless before() has stopped it.
-[[nodiscard]] Result<void> replay(const Case& of, std::shared_ptr<const plan::Plan> plan, Spectator& spectator);
+/// The end of the input is told to the program unless before() has stopped it. `removed`: positions of events to omit.
+[[nodiscard]] Result<void> replay(const Case& of, std::shared_ptr<const plan::Plan> plan, Spectator& spectator,
+                                  const std::set<std::uint64_t>& removed = {});
 
 /// The time of the first event; none in an empty input.
 [[nodiscard]] Result<std::optional<EventTime>> first_time(const Case& of, const plan::Plan& plan);

@@ -152,7 +152,8 @@ void RowAttempts::describe(Run& run, const Attempt& attempt) const {
   if (attempt.end == Attempt::End::input_ended) run.ending = "the input ended";
   if (attempt.end == Attempt::End::abandoned) run.ending = "the search was abandoned at its step limit";
   if (attempt.end == Attempt::End::rejected)
-    run.ending = fmt::format("the next row of the partition, event {}, does not continue it", run.ended_by->position);
+    run.ending = fmt::format("the next row of the partition, at {} (event {}), does not continue it",
+                             format_time(run.ended_by->time), run.ended_by->position);
   if (attempt.end == Attempt::End::within && syntax_.within) {
     run.ending = fmt::format("WITHIN {} expired at {}", text_.quote(syntax_.within->at), format_time(attempt.deadline));
   }
@@ -219,8 +220,7 @@ void RowAttempts::conclude(Answer& answer) const {
   answer.matches_seen = matches_;
   if (skipped_ > 0) {
     answer.notes.push_back(
-        fmt::format("`{}` consumed {} of the selected rows: they are inside a match, so no attempt started at them",
-                    skip_text(), skipped_));
+        fmt::format("`{}` consumed {} of the selected rows: no attempt starts inside a match", skip_text(), skipped_));
   }
   if (not_examined_ > 0 || ties_ > ties_max || (runs_.empty() && not_opened_count_ > ties_max)) {
     answer.notes.emplace_back(

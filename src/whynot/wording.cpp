@@ -2,6 +2,7 @@
 
 #include <cmath>
 
+#include "data/duration_text.h"
 #include "data/text.h"
 #include "whynot/distance.h"
 
@@ -51,6 +52,13 @@ std::string literal(const Value& value) {
   return value.kind() == data::Kind::text ? fmt::format("\"{}\"", text) : text;
 }
 
+/// VPL for a number, a duration or a time; empty for other values.
+std::string amount_literal(const Value& value) {
+  if (value.kind() == data::Kind::duration) return data::duration_literal(value.as_duration());
+  if (value.kind() == data::Kind::timestamp) return "@" + format_time(value.as_time());
+  return value.is_number() ? literal(value) : std::string();
+}
+
 std::optional<double> number(const Value& value) {
   switch (value.kind()) {
     case data::Kind::integer: return static_cast<double>(value.as_integer());
@@ -97,10 +105,10 @@ Reason reason_of(const catalog::Conjunct& conjunct, Value left, Value right, std
   Reason reason{.text = conjunct.text, .left = std::move(left), .right = std::move(right), .at = conjunct.at};
   reason.found = !why.empty() ? fmt::format("no value: {}", why) : comparison_text(conjunct.comparison, reason.left, reason.right);
   reason.distance = distance_of(conjunct, reason.left, reason.right);
-  const bool is_number = reason.left.kind() == data::Kind::integer || reason.left.kind() == data::Kind::real;
-  if (reason.distance && is_number && conjunct.left && conjunct.right)
-    reason.as_found = fmt::format("({}) == {} and ({}) == {}", conjunct.left->text(), literal(reason.left),
-                                  conjunct.right->text(), literal(reason.right));
+  const std::string left_text = amount_literal(reason.left), right_text = amount_literal(reason.right);
+  if (reason.distance && !left_text.empty() && !right_text.empty() && conjunct.left && conjunct.right)
+    reason.as_found =
+        fmt::format("({}) == {} and ({}) == {}", conjunct.left->text(), left_text, conjunct.right->text(), right_text);
   return reason;
 }
 

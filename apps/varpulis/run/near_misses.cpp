@@ -79,18 +79,20 @@ report::WhyNot told(const whynot::Answer& answer, const catalog::PatternPtr& pat
   if (!rule.runs.empty()) {
     for (const auto& [what, count] : answer.others) {
       if (what == "matched") continue;
-      rule.others += fmt::format("{}{} {}", rule.others.empty() ? "" : ", ", grouped(count), what);
+      rule.others +=
+          fmt::format("{}{} {}", rule.others.empty() ? "" : ", ", grouped(count), whynot::outcome_label(what));
     }
   }
   if (answer.has_come_out()) return rule;
   for (const whynot::Change& change : answer.changes) {
-    if (rule.changes.size() < changes_max) rule.changes.push_back(change.text);
+    const bool is_clause = change.text.starts_with("with") || change.text.starts_with("if ");
+    if (rule.changes.size() < changes_max) rule.changes.push_back(is_clause ? change.text : "with " + change.text);
   }
   if (!answer.runs.empty() || !answer.matches.empty()) return rule;
   rule.findings = answer.unknown_names;
   for (const whynot::Stop& stop : answer.stops)
     rule.findings.push_back(
-        fmt::format("{} events did not pass `{}` in {}", grouped(stop.events), stop.by, stop.stream));
+        fmt::format("{} did not pass `{}` in {}", counted(stop.events, "event"), stop.by, stop.stream));
   if (rule.findings.empty()) rule.findings.push_back(fmt::format("No event started a match of {}", stream));
   return rule;
 }

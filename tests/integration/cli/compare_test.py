@@ -239,7 +239,7 @@ class Causes(Compared):
 
     def test_what_ends_a_run_or_stops_its_match(self) -> None:
         for new, words in ((PAID.replace("1m", "30s"), "within 30s: 45s after the first event, 15s too late"),
-                           (PAID.replace(".emit", ".not(Payment where sum < 9) .emit"), "a negated event: event 2"),
+                           (PAID.replace(".emit", ".not(Payment where sum < 9) .emit"), "canceled by the forbidden Payment at"),
                            (PAID.replace(".emit", ".where(p.sum > 40) .emit"), "30 is 10 below 40"),
                            (PAID.replace("Order as", "Order where id < 2 as"), "2 is equal to 2"),
                            ("stream Small = Order .where(id < 2)\n" + PAID.replace("Order as", "Small as"), "in Small")):
