@@ -10,7 +10,13 @@ CREATE VIEW Dips AS SELECT * FROM Tick MATCH_RECOGNIZE (
   DEFINE DOWN AS price < PREV(price), UP AS price > PREV(price)
 )`;
 
-test('SQL is highlighted and checked, and its alerts show their events', async ({ page, north, signIn }) => {
+test('SQL is highlighted and checked, and its alerts show their events', async ({
+  page,
+  north,
+  signIn,
+  check,
+  picture,
+}) => {
   const id = await north.deploy('dips', source);
   await signIn(north.key, `/rules/${id}`);
   await expect(page.getByText('No problems found.')).toBeVisible();
@@ -28,4 +34,29 @@ test('SQL is highlighted and checked, and its alerts show their events', async (
   await expect.poll(alerts).toHaveLength(1);
   await page.goto(`/console/alerts/${(await alerts())[0].id}`);
   await expect(page.locator('[data-test=step]')).toHaveText([/HIGH.*731/s, /DOWN.*529.*317/s, /UP.*643/s]);
+
+  const analysis = page.getByRole('region', { name: 'Analysis' });
+  await test.step('why not, from the alert', async () => {
+    await page.getByRole('link', { name: 'Why not…' }).click();
+    await expect(analysis.getByRole('status')).toHaveText('Dips matched.');
+  });
+
+  await test.step('a filter in SQL selects a key that only falls', async () => {
+    const falling = [90, 70, 70].map((price, minute) => ({
+      event_type: 'Tick',
+      fields: { ts: `2026-03-02T09:0${minute + 4}:00Z`, symbol: 'y', price },
+    }));
+    await north.send(id, falling);
+    await page.getByLabel('Event filter').fill("symbol = 'y'");
+    await expect(async () => {
+      await page.getByRole('button', { name: 'Analyze' }).click();
+      await expect(analysis).toContainText('3 events match', { timeout: 2000 });
+    }).toPass();
+    await expect(analysis.getByRole('status')).toHaveText('Dips did not match.');
+    await expect(page.locator('[data-test=nearest]')).toContainText('70 is equal to 70');
+    await expect(page.locator('[data-test=changes]')).toContainText('without price > PREV(price)');
+    expect(await page.getByRole('main').innerText()).not.toMatch(/#\d|\bevent \d/);
+    await check();
+    await picture('why-not-sql');
+  });
 });

@@ -1,5 +1,6 @@
 <!-- The runs of the pattern that came nearest to a match, step by step: what held, what failed, and how each ended. -->
 <script setup lang="ts">
+import { computed } from 'vue';
 import { membersOf } from '@/api/json';
 import type { Shape } from '@/api/types';
 import Badge from '@/frame/components/Badge.vue';
@@ -12,6 +13,25 @@ type Run = Shape<'WhyNot'>['runs'][number];
 
 const props = defineProps<{ answer: Shape<'WhyNot'> }>();
 const takenShownMax = 5;
+
+/** The API names the outcomes of other partial matches by these phrases. */
+const outcomes: Record<string, string> = {
+  matched: 'completed',
+  'ran out of time': 'expired',
+  'were ended by an event of a NOT': 'cancelled',
+  'were ended by an event that they did not take': 'broken',
+  'gave way to a later first event': 'replaced',
+  'were dropped when another one matched': 'superseded',
+  'were given up to make room': 'evicted',
+  'were open when the input ended': 'open',
+  'had no valid time limit': 'invalid_time_limit',
+  'began while many others were open, and were not looked at': 'unexamined',
+};
+const others = computed(() =>
+  membersOf(props.answer.other_runs)
+    .map(([phrase, count]) => t(`why.outcomes.${outcomes[phrase]}`, { count: Number(count) }))
+    .join('; '),
+);
 
 function stepsOf(run: Run) {
   return props.answer.steps.map((text, index) => {
@@ -61,16 +81,7 @@ function stepsOf(run: Run) {
       </div>
     </div>
   </Panel>
-  <p v-if="answer.runs.length && membersOf(answer.other_runs).length" class="muted">
-    {{ t('why.otherAttempts') }}
-    <span lang="en"
-      >{{
-        membersOf(answer.other_runs)
-          .map(([end, count]) => `${count} ${end}`)
-          .join('; ')
-      }}.</span
-    >
-  </p>
+  <p v-if="answer.runs.length && others" class="muted" data-test="others">{{ t('why.otherAttempts') }} {{ others }}.</p>
 </template>
 
 <style scoped>

@@ -8,6 +8,8 @@ import Words from '@/frame/components/Words.vue';
 import { formatNumber } from '@/frame/numbers';
 import { t } from '@/frame/texts';
 import EventLine from './EventLine.vue';
+import Remedy from './Remedy.vue';
+import Sentence from './Sentence.vue';
 
 const props = defineProps<{ matched: boolean; answer: Shape<'WhyNot'>; text: string }>();
 
@@ -35,7 +37,7 @@ const verdict = computed(() => {
       <p v-for="[operator, count] in countsOf(answer.went_into)" :key="operator">
         {{ t('why.wentInto', { count }) }} <Words lang="en" :text="operator" />
       </p>
-      <p v-for="note in [...answer.unknown_names, ...answer.notes]" :key="note"><Words lang="en" :text="note" /></p>
+      <p v-for="note in [...answer.unknown_names, ...answer.notes]" :key="note"><Sentence :text="note" /></p>
     </div>
     <pre v-if="answer.pattern" class="block">{{ answer.pattern }}</pre>
 
@@ -43,16 +45,14 @@ const verdict = computed(() => {
       <h3>
         {{ t(answer.pattern ? 'why.nearestSteps' : 'why.nearest', { count: answer.nearest_miss.steps_matched }) }}
       </h3>
-      <p class="mb-1"><Words lang="en" :text="answer.nearest_miss.summary" /></p>
+      <p class="mb-1"><Sentence :text="answer.nearest_miss.summary" /></p>
       <EventLine :event="answer.nearest_miss.event" :reasons="answer.nearest_miss.reasons" />
     </section>
 
     <section v-if="!matched && answer.changes.length" class="changes" data-test="changes">
       <h3>{{ t('why.wouldHave') }}</h3>
       <ol>
-        <li v-for="({ change, timestamp }, index) in answer.changes" :key="index">
-          <Words lang="en" :text="change" /> <span class="muted">· <Moment :time="timestamp" /></span>
-        </li>
+        <Remedy v-for="(change, index) in answer.changes" :key="index" :change="change" />
       </ol>
     </section>
     <p v-else-if="!matched && answer.changes_tried">{{ t('why.noChange', { count: answer.changes_tried }) }}</p>

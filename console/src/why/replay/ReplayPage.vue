@@ -34,10 +34,15 @@ const recording = useAnswer(() => {
 });
 const version = computed(() => (recording.data?.count ? versionAt(wanted.value, recording.data.first) : undefined));
 const then = computed(() => version.value && programOf(version.value));
+const files = useAnswer(() =>
+  version.value?.current === false ? request('get', '/api/v1/pipelines/{id}/files', { path: { id: id.value } }) : null,
+);
+/** An upload makes a new version with the same source. */
+const mayDifferInFiles = computed(() => Boolean(files.data?.files.length));
 /** Without a draft the editor has the version that runs. */
 const now = computed(() => {
   const edited = then.value && (draft.value ?? programOf(versions.value.at(-1)!));
-  return edited?.source === then.value?.source ? undefined : edited;
+  return edited?.source === then.value?.source && !mayDifferInFiles.value ? undefined : edited;
 });
 
 provideUploads(() => ({ pipeline: id.value }));
@@ -104,12 +109,15 @@ async function replay(): Promise<void> {
       </div>
     </Panel>
     <ComparisonPanel
-      v-if="then && now && sample && sides[0].run.data?.ok && sides[1].run.data?.ok"
+      v-if="then && now && then.source !== now.source && sample && sides[0].run.data?.ok && sides[1].run.data?.ok"
       :title="t('why.replay.difference')"
       :earlier="then.source"
       :source="now.source"
       :sample="sample"
     />
+    <p v-if="then && now && mayDifferInFiles" class="muted">
+      {{ t(then.source === now.source ? 'why.replay.ownFiles' : 'why.replay.currentFiles') }}
+    </p>
     <p v-if="then && !now" class="muted">{{ t('why.replay.sameProgram') }}</p>
     <div class="sides">
       <template v-for="{ name, program, run } in sides" :key="name">
