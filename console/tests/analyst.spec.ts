@@ -89,7 +89,7 @@ test('the analyst: from a search to the reasons', async ({ page, north, south, s
   });
 
   await test.step('the command of the panel finds the same', async () => {
-    await page.getByRole('button', { name: 'Show as command' }).click();
+    await page.getByRole('button', { name: 'Show as command' }).last().click();
     const command = await page.locator('[data-test=command]').innerText();
     expect(command).not.toContain(north.key);
     const env = { PATH: process.env.PATH, VARPULIS_API_KEY: north.key };
@@ -162,8 +162,8 @@ test('the analyst: from a search to the reasons', async ({ page, north, south, s
     await expect(page.getByRole('heading', { name: 'Timed-out match' })).toBeVisible();
     await expect(steps).toHaveText([/Ask/, /Reply.*no event before the timeout/s]);
     await open('Both');
-    await expect(page.locator('[data-test=mark]')).toHaveText(['2', '1']);
-    await page.locator('[data-test=mark]').first().click();
+    await expect(page.locator('[data-test=mark]:not(figure *)')).toHaveText(['2', '1']);
+    await page.locator('[data-test=mark]:not(figure *)').first().click();
     await expect(page).toHaveURL(/event=2$/);
     await open('Leaking');
     await expect(page.getByText('149 events, results or messages were not stored')).toBeVisible();

@@ -42,7 +42,7 @@ test('tables export all rows of their filter, or say that they do not', async ({
     await page.goto(`/console${path}`);
     expect.soft((await exported(main)).lines, path).toContainEqual(expect.stringMatching(row));
   };
-  await expectRow('/pipelines', /^notes,\w+,[\d.]*,10001,10001,0,1100$/);
+  await expectRow('/pipelines', /^notes,\w+,[\d.]*,10001,10001,0,1100,0$/);
   await expectRow('/connectors', /^In,notes,\w+,\d+,0,,source,$/);
   await expectRow(`/pipelines/${id}/versions`, /^1,\d{4}-.*,true$/);
   await expectRow('/usage', /^Pipelines,1,/);

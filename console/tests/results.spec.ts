@@ -73,6 +73,13 @@ test('the preview counts SQL matches as alerts', async ({ page, north, signIn })
   const results = await trySample(page, source, csv);
   await expect(results).toContainText('6 events: 2 results, 2 alerts.');
   await expect(rowsOf(tableOf(results, 'Query')).first()).toContainText(/100\s*−1\smin 30\ss/);
+
+  const id = await north.deploy('hot-presses', source);
+  await north.send(id, [100, 20].map((celsius, minute) => ({
+    event_type: 'Reading', timestamp: `2026-03-02T09:0${minute}:00Z`, fields: { machine: 'press', celsius } })));
+  await page.goto('/console/alerts');
+  await page.locator('[data-test=alert]').click();
+  await expect(page.getByRole('heading', { level: 1 })).toHaveText('hot-presses');
 });
 
 test('a pipeline shows its results, samples and alerts with types', async ({ page, north, signIn, check, picture }) => {

@@ -62,7 +62,7 @@ test('every screenshot of the manual is captured', async ({ page, north, signIn 
     await expect(alerts).toHaveCount(4);
     await capture('shift.png', 1600, 780);
     await alerts.filter({ hasText: 'press-2' }).press('Enter');
-    await expect(page.locator('[data-test=mark]')).toHaveCount(5);
+    await expect(page.locator('[data-test=mark]:not(figure *)')).toHaveCount(5);
     await capture('alert.png', 800, 808);
   });
 

@@ -10,6 +10,7 @@ import Empty from '@/frame/components/Empty.vue';
 import Moment from '@/frame/components/Moment.vue';
 import Page from '@/frame/components/Page.vue';
 import Panel from '@/frame/components/Panel.vue';
+import { ruleTitle } from '@/frame/rule-title';
 import { useSession } from '@/frame/session';
 import { t } from '@/frame/texts';
 import { rowOf } from './alert';
@@ -39,7 +40,7 @@ const course = computed(() => (details.value?.match ? courseOf(details.value, de
 const title = computed(() =>
   details.value?.alert.message
     ? rowOf(details.value.alert).text
-    : (details.value?.alert.rule ?? t('alerts.titles.one')),
+    : details.value ? ruleTitle(details.value.alert) : t('alerts.titles.one'),
 );
 const ways = computed(() =>
   (details.value
@@ -70,7 +71,7 @@ watch([chosen, () => details.value?.alert.id], async () => {
           {{ t('alerts.rule') }}
           <router-link
             :to="{ path: '/alerts', query: { pipeline: details.alert.pipeline_id, rule: details.alert.rule } }"
-            >{{ details.alert.rule }}</router-link
+            >{{ ruleTitle(details.alert) }}</router-link
           >
         </span>
         <span v-if="details.alert.key">

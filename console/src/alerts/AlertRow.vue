@@ -4,6 +4,7 @@ export const rowHeight = 60;
 </script>
 
 <script setup lang="ts">
+import { ruleTitle } from '@/frame/rule-title';
 import { t } from '@/frame/texts';
 import { formatTime } from '@/frame/time';
 import type { Row } from './alert';
@@ -11,7 +12,7 @@ import Severity from './Severity.vue';
 
 defineProps<{ row: Row }>();
 const originOf = ({ state, silenced, rule, key, pipeline }: Row) =>
-  [state !== 'open' && t(`alerts.states.${state}`), silenced && t('alerts.states.silenced'), rule, key, pipeline]
+  [state !== 'open' && t(`alerts.states.${state}`), silenced && t('alerts.states.silenced'), ruleTitle({ rule, pipeline }), key, ruleTitle({ rule, pipeline }) !== pipeline && pipeline]
     .filter(Boolean)
     .join(' · ');
 </script>

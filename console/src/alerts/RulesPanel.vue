@@ -6,6 +6,7 @@ import { asApiError, request, send, type ApiError } from '@/api/client';
 import ExportButton from '@/controls/ExportButton.vue';
 import Panel from '@/frame/components/Panel.vue';
 import Trouble from '@/frame/components/Trouble.vue';
+import { ruleTitle } from '@/frame/rule-title';
 import { t } from '@/frame/texts';
 import Actions from './Actions.vue';
 import { severities, type AlertRule } from './alert';
@@ -78,12 +79,12 @@ async function act(action: Action, rule: AlertRule): Promise<void> {
           <router-link
             class="font-weight-medium mr-2"
             :to="{ path: '/alerts/groups', query: { pipeline: each.pipeline_id, rule: each.rule } }"
-            >{{ each.rule }}</router-link
+            >{{ ruleTitle(each) }}</router-link
           >
           <Severity :severity="each.severity" />
           <p class="muted"><Counts :counts="each" /> · {{ each.pipeline }}</p>
         </div>
-        <Actions :subject="each.rule" :state="each.state" @act="act($event, each)" @silence="toSilence = each" />
+        <Actions :subject="ruleTitle(each)" :state="each.state" @act="act($event, each)" @silence="toSilence = each" />
       </li>
     </ul>
     <div v-if="rules.length" class="row justify-end px-2 pb-1">

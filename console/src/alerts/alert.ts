@@ -1,5 +1,6 @@
 import { membersOf } from '@/api/json';
 import type { Answer, Parts, Shape } from '@/api/types';
+import { ruleTitle } from '@/frame/rule-title';
 import { formatValue, typeOf } from '@/frame/values';
 
 export type StoredAlert = Shape<'StoredAlert'>;
@@ -32,5 +33,5 @@ export function rowOf(alert: StoredAlert): Row {
       .map(([name, value]) => `${name}: ${formatValue(value, typeOf(types, name))}`)
       .join(', ');
   const text = whole.length > textLengthMax ? `${whole.slice(0, textLengthMax)}…` : whole;
-  return { id, pipeline, rule, timestamp, severity, key, state, silenced, text: text || rule };
+  return { id, pipeline, rule, timestamp, severity, key, state, silenced, text: text || ruleTitle(alert) };
 }

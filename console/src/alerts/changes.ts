@@ -1,6 +1,7 @@
 // State changes of one alert, a group or a rule. `through` protects the alerts that the user has not seen yet.
 import { request, type ApiRequest } from '@/api/client';
 import { notify } from '@/frame/dialogs';
+import { ruleTitle } from '@/frame/rule-title';
 import { t } from '@/frame/texts';
 import type { AlertGroup, AlertRule, StoredAlert } from './alert';
 
@@ -12,7 +13,8 @@ export interface Change {
   request(comment?: string): ApiRequest<{ changed: number }>;
 }
 
-export const subjectOf = ({ rule, key }: { rule: string; key?: string | null }) => (key ? `${rule} · ${key}` : rule);
+export const subjectOf = ({ rule, key, pipeline }: { rule: string; key?: string | null; pipeline?: string }) =>
+  [pipeline ? ruleTitle({ rule, pipeline }) : rule, key].filter(Boolean).join(' · ');
 
 export const affectedBy = (action: Action, { open, acknowledged }: { open: number; acknowledged: number }) =>
   action === 'resolve' ? open + acknowledged : open;
@@ -37,7 +39,7 @@ export const groupChange = (action: Action, group: AlertGroup): Change => ({
 
 export const ruleChange = (action: Action, rule: AlertRule, through?: string): Change => ({
   action,
-  subject: rule.rule,
+  subject: ruleTitle(rule),
   count: affectedBy(action, rule),
   request: (comment) =>
     request('post', `/api/v1/alert-rules/${action}`, {

@@ -15,6 +15,7 @@ import Moment from '@/frame/components/Moment.vue';
 import Panel from '@/frame/components/Panel.vue';
 import Words from '@/frame/components/Words.vue';
 import { t } from '@/frame/texts';
+import type { ValueTypes } from '@/frame/values';
 import FilesPanel from './FilesPanel.vue';
 import { runs } from './runs';
 
@@ -24,6 +25,7 @@ interface Entry {
   key: unknown;
   deadline?: string;
   fields?: unknown;
+  types?: ValueTypes;
   rows?: unknown[];
   row_count?: number;
   events?: { step: string; fields: object }[];
@@ -116,7 +118,7 @@ const columns = computed((): Column<Entry>[] => [
         </template>
         <template #deadline="{ row }"><Moment v-if="row.deadline" :time="row.deadline" precise /></template>
         <template #content="{ row }">
-          <Fields v-for="(fields, index) in contentOf(row)" :key="index" :fields="fields" />
+          <Fields v-for="(fields, index) in contentOf(row)" :key="index" :fields="fields" :types="row.types" />
           <span v-if="omitted(row) > 0" class="muted">{{
             t('pipelines.entries.omitted', { count: omitted(row) })
           }}</span>

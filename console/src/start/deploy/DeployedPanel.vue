@@ -11,7 +11,9 @@ import Moment from '@/frame/components/Moment.vue';
 import Panel from '@/frame/components/Panel.vue';
 import Trouble from '@/frame/components/Trouble.vue';
 import Words from '@/frame/components/Words.vue';
+import { ruleTitle } from '@/frame/rule-title';
 import { t } from '@/frame/texts';
+import { withoutAlerts } from '@/shift/faults';
 import { statusOf } from '@/shift/sentences';
 import type { Dataset } from '../data/dataset';
 import { useGuide } from '../guide';
@@ -74,7 +76,7 @@ function askAgain(): void {
       </template>
       <template v-if="!isImporting">
         <p v-if="pipeline && !live.isStale" class="row">
-          <HealthBadge :pipeline="pipeline.program" /><Words v-bind="statusOf(pipeline.program)" />
+          <HealthBadge :pipeline="withoutAlerts(pipeline.program)" /><Words v-bind="statusOf(pipeline.program)" />
         </p>
         <div class="row">
           <v-btn color="primary" :to="`/pipelines/${id}`">{{ t('start.done.open') }}</v-btn>
@@ -91,7 +93,7 @@ function askAgain(): void {
     <ul v-if="alerts.data?.alerts.length">
       <li v-for="alert in alerts.data.alerts" :key="alert.id" class="row">
         <Moment class="muted" :time="alert.timestamp" />
-        <router-link :to="`/alerts/${alert.id}`">{{ alert.message ?? alert.rule }}</router-link>
+        <router-link :to="`/alerts/${alert.id}`">{{ alert.message ?? ruleTitle(alert) }}</router-link>
       </li>
     </ul>
     <p v-else class="muted px-4 pb-4">{{ t('start.done.none') }}</p>
