@@ -190,9 +190,8 @@ TEST(WhyNot, all_forbidden_events_are_removed_across_epochs) {
 
 TEST(WhyNot, a_distance_is_named_for_times_and_durations) {
   const std::string events = "@0s A {}\n@8s B {}\n";
-  EXPECT_EQ(first_change(ask(
-                "stream R = A as a -> B as b .within(1m) .where(b.timestamp - a.timestamp > 10s) .emit()\n", events)),
-            "if `b.timestamp - a.timestamp > 10s` had held: 8s is 2s below 10s");
+  EXPECT_EQ(first_change(ask("stream R = B .select(d: 8s) .where(d > 10s) .emit()\n", events)),
+            "if `d > 10s` had held: 8s is 2s below 10s");
   const std::string change =
       first_change(ask("stream R = B .where(timestamp > @1970-01-01T00:00:10Z) .emit()\n", events));
   EXPECT_NE(change.find("had held: 1970-01-01T00:00:08Z is 2s below"), std::string::npos) << change;

@@ -202,7 +202,7 @@ class Remedies(Program):
         self.assert_checked(self.check(sequence_rule, "AABBBCC", range(130)), 2, "within", "step_within", "count", "distance", "no condition")
 
     def test_random_negations(self) -> None:
-        checked = self.check(negation_rule, "ABCCC", range(120))
+        checked = self.check(negation_rule, "ABCCC", range(170))
         self.assert_checked(checked, 3, "one event", "several events", "no call")
         self.assertEqual(checked["no negation"], 0, "input events can be removed instead")
 
