@@ -55,6 +55,7 @@ export async function whyNotAndReplay({ page, north, south, check, picture }: Se
     await page.getByLabel('Event filter').fill('machine ==');
     await page.keyboard.press('Enter');
     await expect(answer.getByRole('alert')).toContainText('invalid condition');
+    await expect(page.getByRole('button', { name: 'Retry' })).toBeHidden();
     await page.goto(`/console/why?pipeline=${valves}&rule=Leak&around=${at(20)}&span=1m`);
     await expect(answer.getByRole('status')).toHaveText('Leak matched.');
   });

@@ -5,6 +5,9 @@ import { t } from '../texts';
 import Words from './Words.vue';
 
 defineProps<{ error: ApiError; retry?: () => unknown }>();
+
+/** Other client errors reject the request itself, so a retry fails again. */
+const mayPass = ({ status }: ApiError) => status < 400 || status >= 500 || [408, 409, 429].includes(status);
 </script>
 
 <template>
@@ -14,7 +17,9 @@ defineProps<{ error: ApiError; retry?: () => unknown }>();
       {{ t(error.status >= 400 && error.status < 500 ? 'frame.refused' : 'frame.failed') }}
       <Words lang="en" :text="error.message" />
     </p>
-    <v-btn v-if="retry" variant="outlined" size="small" @click="retry()">{{ t('frame.retry') }}</v-btn>
+    <v-btn v-if="retry && mayPass(error)" variant="outlined" size="small" @click="retry()">{{
+      t('frame.retry')
+    }}</v-btn>
   </div>
 </template>
 
