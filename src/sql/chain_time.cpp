@@ -10,8 +10,10 @@ const TableColumn* Chain::conflicting_origin(const Column& column) const {
   for (std::size_t i = 0; i < column.origins.size(); ++i) {
     const vpl::StreamDeclaration& reader = scope_->file().streams[flow.table_streams[i]];
     if (!reader.time_column || reader.time_column->text == row_time_column) continue;
-    const TableColumn declared{.name = {.text = reader.time_column->text, .is_quoted = !reader.time_column->any_case},
-                               .format = reader.time_reading.format};
+    TableColumn declared;
+    declared.name.text = reader.time_column->text;
+    declared.name.is_quoted = !reader.time_column->any_case;
+    declared.format = reader.time_reading.format;
     if (!is_same_time(column.origins[i], declared)) return &column.origins[i];
   }
   return nullptr;
