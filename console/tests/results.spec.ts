@@ -75,8 +75,14 @@ test('the preview counts SQL matches as alerts', async ({ page, north, signIn })
   await expect(rowsOf(tableOf(results, 'Query')).first()).toContainText(/100\s*−1\smin 30\ss/);
 
   const id = await north.deploy('hot-presses', source);
-  await north.send(id, [100, 20].map((celsius, minute) => ({
-    event_type: 'Reading', timestamp: `2026-03-02T09:0${minute}:00Z`, fields: { machine: 'press', celsius } })));
+  await north.send(
+    id,
+    [100, 20].map((celsius, minute) => ({
+      event_type: 'Reading',
+      timestamp: `2026-03-02T09:0${minute}:00Z`,
+      fields: { machine: 'press', celsius },
+    })),
+  );
   await page.goto('/console/alerts');
   await page.locator('[data-test=alert]').click();
   await expect(page.getByRole('heading', { level: 1 })).toHaveText('hot-presses');

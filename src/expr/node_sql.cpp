@@ -128,6 +128,10 @@ class SqlNode final : public SqlBase {
   bool marks_first_row_;  // it or an operand does; see catalog/sql_remarks.h
 };
 
+bool is_sql_leaf(const ExpressionPtr& operand) {
+  return dynamic_cast<const SqlNode*>(operand.get()) == nullptr && !structure_of(operand).read_as_time;
+}
+
 class SqlResult final : public SqlBase {
  public:
   explicit SqlResult(ExpressionPtr value) : value_(std::move(value)) {}
@@ -151,10 +155,6 @@ class SqlResult final : public SqlBase {
  private:
   ExpressionPtr value_;
 };
-
-bool is_sql_leaf(const ExpressionPtr& operand) {
-  return dynamic_cast<const SqlNode*>(operand.get()) == nullptr && !structure_of(operand).read_as_time;
-}
 
 }  // namespace
 

@@ -169,8 +169,9 @@ bool join_file(Chain& left, JoinStep step, const std::function<bool(const Expres
   };
   for_each_mentioned_column(step.query, add_column);
   for (const Expression& each : rest) walk(each, add_column);
-  vpl::FileSource file{.keyword = {"file", path.at},
-                       .arguments = nodes::list(nodes::argument(nodes::text(path.text, path.at)))};
+  vpl::FileSource file;
+  file.keyword = {"file", path.at};
+  file.arguments = nodes::list(nodes::argument(nodes::text(path.text, path.at)));
   const bool has_key = !key_columns.empty();
   Chain table(left.scope(), {}, {.node = std::move(file), .at = path.at});
   table.stream().is_table = true;

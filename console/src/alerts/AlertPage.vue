@@ -40,7 +40,9 @@ const course = computed(() => (details.value?.match ? courseOf(details.value, de
 const title = computed(() =>
   details.value?.alert.message
     ? rowOf(details.value.alert).text
-    : details.value ? ruleTitle(details.value.alert) : t('alerts.titles.one'),
+    : details.value
+      ? ruleTitle(details.value.alert)
+      : t('alerts.titles.one'),
 );
 const ways = computed(() =>
   (details.value

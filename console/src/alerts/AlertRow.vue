@@ -12,7 +12,13 @@ import Severity from './Severity.vue';
 
 defineProps<{ row: Row }>();
 const originOf = ({ state, silenced, rule, key, pipeline }: Row) =>
-  [state !== 'open' && t(`alerts.states.${state}`), silenced && t('alerts.states.silenced'), ruleTitle({ rule, pipeline }), key, ruleTitle({ rule, pipeline }) !== pipeline && pipeline]
+  [
+    state !== 'open' && t(`alerts.states.${state}`),
+    silenced && t('alerts.states.silenced'),
+    ruleTitle({ rule, pipeline }),
+    key,
+    ruleTitle({ rule, pipeline }) !== pipeline && pipeline,
+  ]
     .filter(Boolean)
     .join(' · ');
 </script>
