@@ -183,7 +183,7 @@ test('state: the editor, a replay and an analysis read the uploaded files', asyn
   await expect(panel(page, 'Analysis')).toContainText('amount > Limits[customer].highest');
 });
 
-test('state: a key of two columns', async ({ page, north, signIn, check }) => {
+test('state: a key of two columns', async ({ page, north, signIn, check, picture }) => {
   const id = await north.deploy('cold', 'table Latest = Reading .key([store, freezer])');
   const keys = [markup, 'east'].flatMap((store) => [1, 2].map((freezer) => ({ store, freezer })));
   await north.send(
@@ -203,6 +203,8 @@ test('state: a key of two columns', async ({ page, north, signIn, check }) => {
   await entries.filter({ hasText: markup }).first().getByRole('link').click();
   await expect(entries).toHaveCount(1);
   await expect(entries).toContainText(markup);
+  await page.emulateMedia({ colorScheme: 'dark' });
+  await picture('state-dark');
   await check();
 });
 
@@ -227,7 +229,11 @@ stream Over = Payment .where(amount > Limits[customer].highest) .emit(amount: am
     await signIn(north.key, '/rules/new');
     await select(page, 'Hot');
     await page.evaluate((text) => window.monaco.editor.getModels()[0].setValue(text), program);
-    await choose(panel(page, 'Sample events'), 'day.jsonl', JSON.stringify(payment));
+    await choose(
+      panel(page, 'Sample events'),
+      'day.jsonl',
+      JSON.stringify({ event_type: 'Payment', ...payment.fields }),
+    );
 
     await test.step('the preview reads the file', async () => {
       await expect(results).toContainText(/ data\/limits.csv|`data\/limits.csv/);
@@ -239,6 +245,7 @@ stream Over = Payment .where(amount > Limits[customer].highest) .emit(amount: am
       await choose(files, 'limits.csv', limits(5));
       await expect(results).toContainText('1 event: 1 result');
       await check();
+      await page.emulateMedia({ colorScheme: kind === 'table' ? 'light' : 'dark' });
       await picture(`editor-${kind}`);
     });
 
