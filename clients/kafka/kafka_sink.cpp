@@ -20,6 +20,7 @@ rd_kafka_resp_err_t produce_with_headers(Client& client, rd_kafka_topic_t* topic
   for (std::string_view rest = view(record.headers); !rest.empty();) {
     const std::string_view name = client::unpack_text(rest).value_or("");
     const std::optional<std::string_view> value = client::unpack_text(rest);
+    // NOLINTNEXTLINE(bugprone-suspicious-stringview-data-usage): the sizes are passed
     rd_kafka_header_add(headers, name.data(), std::ssize(name), value ? value->data() : nullptr,
                         value ? std::ssize(*value) : 0);
   }

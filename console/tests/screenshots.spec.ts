@@ -53,7 +53,7 @@ test('every screenshot of the manual is captured', async ({ page, north, signIn 
     await send(presses, trip(0, 'press-2'));
     await expect(sample).toContainText('press-2');
     await expect(page.locator('[data-test=cause-sink]')).toBeVisible();
-    await capture('pipeline.png', 1600, 1180);
+    await capture('pipeline.png', 1600, 1056);
   });
 
   await test.step('overview and alert', async () => {
@@ -63,7 +63,7 @@ test('every screenshot of the manual is captured', async ({ page, north, signIn 
     await capture('shift.png', 1600, 780);
     await alerts.filter({ hasText: 'press-2' }).press('Enter');
     await expect(page.locator('[data-test=mark]:not(figure *)')).toHaveCount(5);
-    await capture('alert.png', 800, 808);
+    await capture('alert.png', 800, 1176);
   });
 
   await test.step('editor', async () => {
@@ -73,7 +73,7 @@ test('every screenshot of the manual is captured', async ({ page, north, signIn 
     await expect(page.getByText('No problems found.')).toBeVisible();
     await expect(panel(page, 'Sample results')).toContainText('3 alerts');
     await expect(page.locator('.view-line').getByText('stream', { exact: true }), 'highlighting').toBeVisible();
-    await capture('editor.png', 1600, 880);
+    await capture('editor.png', 1600, 944);
   });
 
   await test.step('why not', async () => {

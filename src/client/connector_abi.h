@@ -18,16 +18,17 @@ struct varpulis_settings {
 };
 
 /// The state of a bearer token that the program keeps current. Valid during the call that passes it.
-struct varpulis_token {
+struct varpulis_token {     // NOLINT(readability-identifier-naming): a name of the C ABI
   varpulis_text value;      // the latest one, which may have expired; empty: none was issued yet
   std::int64_t expires_ms;  // since 1970
   varpulis_settings extensions;
   varpulis_text failure;  // why there is no newer one; empty: the last attempt succeeded
 };
+// NOLINTNEXTLINE(readability-identifier-naming): a name of the C ABI
 using varpulis_take_token = void (*)(void* to, const varpulis_token* token);
 
 /// Thread-safe; outlives the source or sink. `take` must not call these functions.
-struct varpulis_tokens {
+struct varpulis_tokens {  // NOLINT(readability-identifier-naming): a name of the C ABI
   void* from;
   /// Calls `take` at once, and then from another thread after each attempt to renew the token, until unsubscribe().
   void (*subscribe)(void* from, void* to, varpulis_take_token take);

@@ -41,12 +41,12 @@ catalog::ExpressionPtr sql_time(const catalog::ExpressionPtr& value, expr::TimeS
   return parsed ? expr::literal(data::Value::timestamp(*parsed)) : time;
 }
 
-const vpl::Expression& without_time_parsing(const vpl::Expression& written) {
-  const auto* const call = std::get_if<vpl::CallExpression>(&written.node);
+const vpl::Expression* without_time_parsing(const vpl::Expression* written) {
+  const auto* const call = std::get_if<vpl::CallExpression>(&written->node);
   const std::string* const callee = call == nullptr ? nullptr : bare_name(*call->callee);
   if (callee == nullptr) return written;
   const std::string_view name = catalog::without_sql_prefix(*callee);
-  return name == "time" || sql_time_site(name) ? without_time_parsing(*call->arguments[0].value) : written;
+  return name == "time" || sql_time_site(name) ? without_time_parsing(&*call->arguments[0].value) : written;
 }
 
 /// A column that is compared with an INTERVAL is read as a duration, as in VPL.
@@ -58,7 +58,7 @@ void note_duration_columns(Analysis& analysis, const Scope& scope, std::string_v
   };
   if (std::ranges::count(comparisons, name) == 0 || std::ranges::none_of(operands, is_interval)) return;
   for (const vpl::Argument& argument : call.arguments)
-    note_duration_field(analysis, scope, vpl::BinaryOperator::equal, without_time_parsing(*argument.value));
+    note_duration_field(analysis, scope, vpl::BinaryOperator::equal, *without_time_parsing(&*argument.value));
 }
 
 void check_sql_constants(Analysis& analysis, const catalog::FunctionDescriptor& function,

@@ -164,8 +164,8 @@ class EventTimeWindowSpec final : public OperatorSpec,
   /// Other aggregates find the windows as they are.
   [[nodiscard]] std::string state_key() const override {
     const std::string key = partition_state_text(plan_->partition);
-    const std::string window = fmt::format("window({}) in event time{}{}", plan_->window.windows.text,
-                                           plan_->window.is_ranked ? " for ranking" : "", key);
+    std::string window = fmt::format("window({}) in event time{}{}", plan_->window.windows.text,
+                                     plan_->window.is_ranked ? " for ranking" : "", key);
     if (!aggregate_) return window;
     return fmt::format("{} aggregate{}{}", window, key, defers_aggregates() ? catalog::deferred_arguments_mark : "");
   }

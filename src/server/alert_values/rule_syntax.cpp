@@ -90,6 +90,7 @@ const vpl::Expression& unwrapped(const vpl::Expression& expression) {
   const Operation call = operation_of(expression);
   const bool passes =
       call.operands.size() == 1 && (call.name == "condition" || call.name == "value" || call.name == "result");
+  // NOLINTNEXTLINE(bugprone-return-const-ref-from-parameter): callers pass nodes of the syntax tree
   return passes ? unwrapped(*call.operands.front()) : expression;
 }
 

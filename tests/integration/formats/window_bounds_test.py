@@ -23,7 +23,7 @@ AGGREGATES = ("avg(X)", "collect(X)", "count(X)", "count_distinct(X)", "count_if
               "max(X)", "median(X)", "min(X)", "mode(X)", "p95(X)", "p99(X)", "percentile(X, 0.3)", "rank(X)", "regr_intercept(at, X)",
               "regr_slope(X, at)", "stddev(X)", "sum(X)", "variance(X)")
 MODES = ([], ["--batch-size", "1"], ["--batch-size", "2", "--workers", "2"])
-ORIGIN = datetime.datetime(2026, 3, 2, 9, tzinfo=datetime.timezone.utc)
+ORIGIN = datetime.datetime(2026, 3, 2, 9, tzinfo=datetime.UTC)
 
 
 def second_of(time: str) -> float:

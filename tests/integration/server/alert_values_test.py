@@ -25,22 +25,22 @@ RULES = {
     "constant": ("const MAX = -12\nstream Warm = Reading .where(MAX + 2 < celsius) .alert(key: [store, freezer])", [3], {"expression": "MAX + 2"}),
     "named": ('stream S = Reading .where(not (celsius <= -10)) .alert(name: "Warm", key: f"{store}/{freezer}")', [3], {}),
     "lookup": (TABLE + f"stream Warm = Reading .where(celsius > {LIMIT}) .alert()", [3], {"expression": LIMIT}),
-    "crossing": ("stream Warm = Reading .partition_by(store, freezer) .where(celsius > -10 and prev(celsius) <= -10)"
-                 " .emit(s: store, f: freezer, before: prev(celsius)) .alert(key: [s, f])", [3], {}),
-    "pattern": ("stream Warm = Reading where celsius > -10 as a -> Reading where celsius > -10 as b"
-                " .partition_by(store, freezer) .within(5s) .emit(n: 1)", [3, 4], {}),
-    "correlated": ("stream Warm = Reading where celsius > -10 as a -> Reading where store == a.store and freezer == a.freezer"
-                   " .within(5s) .emit(n: 1)", [3, 4], {}),
+    "crossing": (("stream Warm = Reading .partition_by(store, freezer) .where(celsius > -10 and prev(celsius) <= -10)"
+                 " .emit(s: store, f: freezer, before: prev(celsius)) .alert(key: [s, f])"), [3], {}),
+    "pattern": (("stream Warm = Reading where celsius > -10 as a -> Reading where celsius > -10 as b"
+                " .partition_by(store, freezer) .within(5s) .emit(n: 1)"), [3, 4], {}),
+    "correlated": (("stream Warm = Reading where celsius > -10 as a -> Reading where store == a.store and freezer == a.freezer"
+                   " .within(5s) .emit(n: 1)"), [3, 4], {}),
     "sustained": ('connector Notify = http(url: "http://127.0.0.1:1/")\n' + TABLE +
                   f"stream High = Reading .partition_by(store, freezer) .where(celsius > {LIMIT})\n"
                   f"stream Warm = High as start -> NOT Reading where celsius <= {LIMIT} .partition_by(store, freezer) .within(2s)"
                   " .emit(store: start.store, freezer: start.freezer) .alert(key: [store, freezer])", [3], {"expression": LIMIT}),
-    "enriched": ('stream Warm = Reading .partition_by(store, freezer) .enrich(file("stores.csv"), key: store, fields: [max])'
-                 " .where(celsius > max) .emit(limit: max) .alert()", [3], {"expression": "max"}),
-    "sql": ('SELECT * FROM reading MATCH_RECOGNIZE (PARTITION BY STORE, FREEZER ORDER BY "timestamp" MEASURES COUNT(*) AS n'
-            " PATTERN (A{2}) DEFINE A AS CELSIUS > -10)", [3, 4], {}),
-    "renamed": ('SELECT * FROM (SELECT store AS s, freezer, celsius AS c, "timestamp" FROM Reading) MATCH_RECOGNIZE'
-                ' (PARTITION BY s, freezer ORDER BY "timestamp" MEASURES COUNT(*) AS n PATTERN (A) DEFINE A AS c > -10)', [3], {}),
+    "enriched": (('stream Warm = Reading .partition_by(store, freezer) .enrich(file("stores.csv"), key: store, fields: [max])'
+                 " .where(celsius > max) .emit(limit: max) .alert()"), [3], {"expression": "max"}),
+    "sql": (('SELECT * FROM reading MATCH_RECOGNIZE (PARTITION BY STORE, FREEZER ORDER BY "timestamp" MEASURES COUNT(*) AS n'
+            " PATTERN (A{2}) DEFINE A AS CELSIUS > -10)"), [3, 4], {}),
+    "renamed": (('SELECT * FROM (SELECT store AS s, freezer, celsius AS c, "timestamp" FROM Reading) MATCH_RECOGNIZE'
+                ' (PARTITION BY s, freezer ORDER BY "timestamp" MEASURES COUNT(*) AS n PATTERN (A) DEFINE A AS c > -10)'), [3], {}),
 }
 FILES = {"limits.csv": LIMITS, "stores.csv": "store,max\nnorth,-10\nsouth,-30\n"}
 
@@ -67,7 +67,10 @@ def pairs(points: list[Any]) -> list[tuple[str, float | None]]:
     return [(each["timestamp"], each.get("value")) for each in points]
 
 
-def curve(seconds: Any = range(len(CURVE))) -> list[tuple[str, float | None]]:
+ALL_SECONDS = range(len(CURVE))
+
+
+def curve(seconds: Any = ALL_SECONDS) -> list[tuple[str, float | None]]:
     return [(at(second), CURVE[second]) for second in seconds]
 
 

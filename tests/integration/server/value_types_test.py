@@ -107,8 +107,8 @@ class Preview(Served):
                  (pattern + '.alert(message: "one") .alert(message: "two") .emit(v: b.v)', 4, 2),
                  ('stream S = Stop .partition_by(machine) .alert(message: "{v}", severity: "high")', 2, 2),
                  ('stream S = Stop .emit(v: v) .alert(message: "{v}")', 2, 2),
-                 ('stream S = Stop .alert(name: "Down", key: machine, message: "down")\n'
-                  'stream R = Go .alert(name: "Down", key: machine, resolve: true)', 2, 2),
+                 (('stream S = Stop .alert(name: "Down", key: machine, message: "down")\n'
+                  'stream R = Go .alert(name: "Down", key: machine, resolve: true)'), 2, 2),
                  ("stream S = Stop .emit(v: v)", 0, 0)]
         members = ("rule", "timestamp", "severity", "key", "message", "fields", "types", "event_count")
         for number, (source, messages, alerts) in enumerate(cases):

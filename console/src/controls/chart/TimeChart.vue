@@ -113,6 +113,7 @@ const dots = computed(() => {
   const all = shownMarks.value.map(({ time, value, label }) => ({
     cx: x.value(time),
     cy: Number.isFinite(value) ? y.value(value!) : top,
+    hasValue: Number.isFinite(value),
     label,
   }));
   return new Map(all.map((dot) => [`${Math.round(dot.cx / 4)} ${Math.round(dot.cy / 4)}`, dot]));
@@ -186,10 +187,12 @@ function select(event: MouseEvent): void {
           :d="`M${left} ${y(value)}H${right}`"
           data-test="threshold"
         />
-        <g v-for="[place, { cx, cy, label }] in dots" :key="place" class="mark" data-test="mark">
+        <g v-for="[place, { cx, cy, hasValue, label }] in dots" :key="place" class="mark" data-test="mark">
           <title>{{ label }}</title>
           <path v-if="dots.size < 100" :d="`M${cx} ${top}V${bottom}`" />
-          <circle :cx="cx" :cy="cy" r="5" />
+          <circle v-if="hasValue" :cx="cx" :cy="cy" r="5" />
+          <!-- A dot at the top would be read as a value. -->
+          <polygon v-else :points="`${cx - 6},${cy - 9} ${cx + 6},${cy - 9} ${cx},${cy + 1}`" />
         </g>
       </template>
     </svg>
@@ -288,7 +291,8 @@ text {
 .mark path {
   stroke: rgba(var(--v-theme-error), 0.25);
 }
-.mark circle {
+.mark circle,
+.mark polygon {
   fill: rgb(var(--v-theme-error));
   stroke: rgb(var(--v-theme-surface));
   stroke-width: 1.5;

@@ -78,6 +78,10 @@ ul {
 }
 li {
   min-height: 28px;
+  row-gap: 4px;
+}
+li + li {
+  margin-top: 12px;
 }
 code {
   overflow-wrap: anywhere;
