@@ -30,6 +30,7 @@ ERROR_STATEMENTS = {
 }
 # Released templates whose programs now compile.
 NOW_SUPPORTED = (
+    "`{}` has no value in the argument of an aggregate",
     "a join of several tables",
     "a qualified table name",
     "aggregation without a window is not supported",
