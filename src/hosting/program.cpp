@@ -546,9 +546,9 @@ Result<Sample> Program::sample(const std::string& name) {
 void Program::give(Results results, std::string recent) {
   results.program = who_.id.substr(0, who_.id.find('#'));  // of a source task: its pipeline
   const auto shared = std::make_shared<const Results>(std::move(results));
-  Results typed;
-  typed.text = std::move(recent);
-  results_.give(typed.text.empty() ? shared : std::make_shared<const Results>(std::move(typed)));
+  ResultsPtr shown = shared;
+  if (!recent.empty()) shown = std::make_shared<const Results>(Results{.text = std::move(recent)});
+  results_.give(shown);
   if (who_.owner == nullptr) return;
   // In a cluster listeners outlive the machine, and have had most of what the journal gives again: they hear how much it is.
   const bool is_replayed = surroundings_.tenure.generation > 0 && state_ == State::starting &&
