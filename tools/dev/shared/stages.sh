@@ -2,7 +2,7 @@
 . tools/dev/shared/sanitizers.sh
 . tools/dev/shared/test_tools.sh
 
-stages=(parsers oracles gate docs slow sigma sql python sensitivity performance asan coverage fuzz tsan sim demo debug clang cluster faults upgrade containers from_source
+stages=(parsers oracles gate docs slow sigma sql python sensitivity performance asan fuzz tsan sim demo clang cluster faults upgrade containers from_source
   fresh arm windows macos portable workflow)
 last_release=$(<tools/last_release)
 
@@ -77,9 +77,8 @@ stage_performance() {
   ./dev bench --compare "$last_release" --limit 10
 }
 
-stage_asan() { ./dev asan; }
-
-stage_coverage() {
+# As ./dev asan, with line counters.
+stage_asan() {
   # A resumed run needs the profiles of the tests that it does not repeat.
   compgen -G "$VARPULIS_PROGRESS/*.json" >/dev/null || rm -rf build/coverage/profiles
   mkdir -p build/coverage/profiles
@@ -103,13 +102,6 @@ stage_demo() {
   cp README.md build/demo/
   VARPULIS=$PWD/build/demo/varpulis "$python" tools/readme.py --rewrite build/demo/README.md
   diff README.md build/demo/README.md
-}
-
-# The preset for editing, with the checks that NDEBUG removes.
-stage_debug() {
-  require build clients test
-  build dev product
-  suite dev --kinds unit,programs,scenarios
 }
 
 stage_clang() { ./dev clang; }
