@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 4.4)
-project(varpulis VERSION 0.4.0 LANGUAGES CXX)
+project(varpulis VERSION 0.5.0 LANGUAGES CXX)
 
 # A project that takes this one in (FetchContent) gets the library alone.
 option(VARPULIS_PROGRAM "Build the program and its loadable parts, not only the library" ${PROJECT_IS_TOP_LEVEL})

@@ -66,7 +66,7 @@ case ${1:-} in
 id = "varpulis"
 name = "Varpulis"
 description = "Language support for Varpulis VPL"
-version = "0.4.0"
+version = "0.5.0"
 schema_version = 1
 authors = ["The Varpulis authors"]
 repository = "file://$(git -C "$here" rev-parse --show-toplevel)"

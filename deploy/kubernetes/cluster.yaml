@@ -8,7 +8,7 @@ metadata:
   labels:
     app.kubernetes.io/name: varpulis
     app.kubernetes.io/instance: "varpulis"
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
 spec:
   podSelector:
     matchLabels:
@@ -37,7 +37,7 @@ metadata:
   labels:
     app.kubernetes.io/name: varpulis
     app.kubernetes.io/instance: "varpulis"
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
 spec:
   maxUnavailable: 1
   selector:
@@ -54,7 +54,7 @@ metadata:
   labels:
     app.kubernetes.io/name: varpulis
     app.kubernetes.io/instance: "varpulis"
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
 spec:
   maxUnavailable: 1
   selector:
@@ -73,7 +73,7 @@ metadata:
   labels:
     app.kubernetes.io/name: varpulis
     app.kubernetes.io/instance: "varpulis"
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
 automountServiceAccountToken: false
 ---
 # Source: varpulis/templates/accounts.yaml
@@ -84,7 +84,7 @@ metadata:
   labels:
     app.kubernetes.io/name: varpulis
     app.kubernetes.io/instance: "varpulis"
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
 ---
 # Source: varpulis/templates/accounts.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -94,7 +94,7 @@ metadata:
   labels:
     app.kubernetes.io/name: varpulis
     app.kubernetes.io/instance: "varpulis"
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
 rules:
   - {apiGroups: [coordination.k8s.io], resources: [leases], resourceNames: [varpulis-coordinator-leader], verbs: [get, update]}
   # To restore a deleted Lease. RBAC cannot restrict `create` by name.
@@ -108,7 +108,7 @@ metadata:
   labels:
     app.kubernetes.io/name: varpulis
     app.kubernetes.io/instance: "varpulis"
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: varpulis-coordinator}
 subjects:
   - {kind: ServiceAccount, name: varpulis-coordinator}
@@ -121,7 +121,7 @@ metadata:
   labels:
     app.kubernetes.io/name: varpulis
     app.kubernetes.io/instance: "varpulis"
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
 spec:
   type: ClusterIP
   selector:
@@ -140,7 +140,7 @@ metadata:
   labels:
     app.kubernetes.io/name: varpulis
     app.kubernetes.io/instance: "varpulis"
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
     app.kubernetes.io/component: coordinator
 spec:
   clusterIP: None
@@ -161,7 +161,7 @@ metadata:
   labels:
     app.kubernetes.io/name: varpulis
     app.kubernetes.io/instance: "varpulis"
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
     app.kubernetes.io/component: worker
 spec:
   clusterIP: None
@@ -182,7 +182,7 @@ metadata:
   labels:
     app.kubernetes.io/name: varpulis
     app.kubernetes.io/instance: "varpulis"
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
 spec:
   serviceName: varpulis-coordinator
   replicas: 3
@@ -246,7 +246,7 @@ spec:
               app.kubernetes.io/component: coordinator
       containers:
         - name: varpulis
-          image: "varpulis:0.4.0"
+          image: "varpulis:0.5.0"
           imagePullPolicy: IfNotPresent
           command: [tini, --, varpulis]
           args:
@@ -312,7 +312,7 @@ metadata:
   labels:
     app.kubernetes.io/name: varpulis
     app.kubernetes.io/instance: "varpulis"
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
 spec:
   serviceName: varpulis-worker
   replicas: 3
@@ -365,7 +365,7 @@ spec:
               app.kubernetes.io/component: worker
       containers:
         - name: varpulis
-          image: "varpulis:0.4.0"
+          image: "varpulis:0.5.0"
           imagePullPolicy: IfNotPresent
           command: [tini, --, varpulis-worker]
           args:

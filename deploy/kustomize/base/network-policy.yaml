@@ -7,7 +7,7 @@ metadata:
   labels:
     app.kubernetes.io/name: varpulis
     app.kubernetes.io/instance: "varpulis"
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
 spec:
   podSelector:
     matchLabels:

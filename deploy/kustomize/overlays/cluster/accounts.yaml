@@ -6,7 +6,7 @@ metadata:
   labels:
     app.kubernetes.io/name: varpulis
     app.kubernetes.io/instance: "varpulis"
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
@@ -15,7 +15,7 @@ metadata:
   labels:
     app.kubernetes.io/name: varpulis
     app.kubernetes.io/instance: "varpulis"
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
 rules:
   - {apiGroups: [coordination.k8s.io], resources: [leases], resourceNames: [varpulis-coordinator-leader], verbs: [get, update]}
   # To restore a deleted Lease. RBAC cannot restrict `create` by name.
@@ -28,7 +28,7 @@ metadata:
   labels:
     app.kubernetes.io/name: varpulis
     app.kubernetes.io/instance: "varpulis"
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: varpulis-coordinator}
 subjects:
   - {kind: ServiceAccount, name: varpulis-coordinator}

@@ -6,7 +6,7 @@ metadata:
   labels:
     app.kubernetes.io/name: varpulis
     app.kubernetes.io/instance: "varpulis"
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
 spec:
   serviceName: varpulis-coordinator
   replicas: 3
@@ -70,7 +70,7 @@ spec:
               app.kubernetes.io/component: coordinator
       containers:
         - name: varpulis
-          image: "varpulis:0.4.0"
+          image: "varpulis:0.5.0"
           imagePullPolicy: IfNotPresent
           command: [tini, --, varpulis]
           args:
@@ -136,7 +136,7 @@ metadata:
   labels:
     app.kubernetes.io/name: varpulis
     app.kubernetes.io/instance: "varpulis"
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
 spec:
   serviceName: varpulis-worker
   replicas: 3
@@ -189,7 +189,7 @@ spec:
               app.kubernetes.io/component: worker
       containers:
         - name: varpulis
-          image: "varpulis:0.4.0"
+          image: "varpulis:0.5.0"
           imagePullPolicy: IfNotPresent
           command: [tini, --, varpulis-worker]
           args:

@@ -6,7 +6,7 @@ metadata:
   labels:
     app.kubernetes.io/name: varpulis
     app.kubernetes.io/instance: "varpulis"
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
 spec:
   type: ClusterIP
   selector:
@@ -24,7 +24,7 @@ metadata:
   labels:
     app.kubernetes.io/name: varpulis
     app.kubernetes.io/instance: "varpulis"
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
     app.kubernetes.io/component: server
 spec:
   clusterIP: None

@@ -6,7 +6,7 @@ metadata:
   labels:
     app.kubernetes.io/name: varpulis
     app.kubernetes.io/instance: "varpulis"
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
 spec:
   serviceName: varpulis-server
   replicas: 1
@@ -40,7 +40,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: varpulis
-          image: "varpulis:0.4.0"
+          image: "varpulis:0.5.0"
           imagePullPolicy: IfNotPresent
           command: [tini, --, varpulis]
           args:
