@@ -7,6 +7,8 @@ import time
 from collections.abc import Callable
 from typing import Any
 
+import spread
+
 os.environ.update(POLARS_MAX_THREADS="1", OMP_NUM_THREADS="1", OPENBLAS_NUM_THREADS="1")
 duckdb, np, pd, pl, varpulis = map(importlib.import_module, ("duckdb", "numpy", "pandas", "polars", "varpulis"))
 
@@ -88,31 +90,32 @@ class Workloads:
 
 def measure(workload: str, variants: Variants, rounds: int) -> None:
     """The variants take turns, so that other load affects them alike."""
-    best = dict.fromkeys(variants, math.inf)
+    milliseconds: dict[str, list[float]] = {name: [] for name in variants}
     expected = None
     for _ in range(rounds):
         for name, run in variants.items():
             start = time.process_time()
             result = run()
-            best[name] = min(best[name], time.process_time() - start)
+            milliseconds[name].append((time.process_time() - start) * 1000)
             values = np.asarray(result["celsius"])
             found = (int((~np.isnan(values)).sum()), float(np.nansum(values)))
             expected = expected or found
             if found[0] != expected[0] or not math.isclose(found[1], expected[1], rel_tol=1e-10):
                 raise SystemExit(f"{workload}: {name} has the count and sum {found}, but Varpulis has {expected}")
             del result, values
-    for name, seconds in best.items():
-        print(f"| {workload} | {name} | {seconds * 1000:,.0f} | {best['Varpulis'] / seconds:.2f} |", flush=True)
+    for name, runs in milliseconds.items():
+        speedup = "" if name == "Varpulis" else spread.with_range(spread.ratios(runs, milliseconds["Varpulis"]))
+        print(f"| {workload} | {name} | {spread.with_range(runs, ',.0f')} | {speedup} |", flush=True)
 
 
 def main() -> None:
-    rounds = {"filter": 15, "filter_with_strings": 5, "rolling_mean": 2, "sequence": 3}
+    rounds = {"filter": 15, "filter_with_strings": 15, "rolling_mean": spread.RUNS, "sequence": spread.RUNS}
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--rows", type=int, default=10_000_000)
     parser.add_argument("--only", nargs="+", choices=rounds, default=rounds)
     arguments = parser.parse_args()
     workloads = Workloads(arguments.rows)
-    print("| Workload | Implementation | CPU time, ms | Varpulis / this |\n|---|---|---:|---:|")
+    print("| Workload | Implementation | CPU time, ms | Relative to Varpulis |\n|---|---|---:|---:|")
     for name in arguments.only:
         measure(name.replace("_", " "), getattr(workloads, name)(), rounds[name])
 

@@ -11,6 +11,7 @@ import sys
 import tempfile
 from importlib import metadata
 
+import spread
 from realistic import (
     auctions,
     detection,
@@ -22,7 +23,7 @@ from realistic import (
     state_size,
     tables,
 )
-from realistic.harness import BASELINE, OURS, Failure, Figure, Settings
+from realistic.harness import BASELINE, OURS, Failure, Figure, Settings, measure_repeatedly
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
 GROUPS = {"files": files.WORKLOADS, "parquet": tables.WORKLOADS, "detect": detection.WORKLOADS, "nexmark": auctions.WORKLOADS,
@@ -40,7 +41,7 @@ def parse_options() -> argparse.Namespace:
     size = parser.add_mutually_exclusive_group()
     size.add_argument("--scale", type=float, default=1, help="factor for the size of all inputs")
     size.add_argument("--keys", type=int, help=f"sets the scale by the keys of the largest state, which are {large_state.KEYS:,} at scale 1")
-    parser.add_argument("--repeat", type=int, help="runs per engine; the default is 3, or 1 from scale 5 on")
+    parser.add_argument("--repeat", type=int, default=spread.RUNS, help="measurements of each workload")
     parser.add_argument("--cache", type=pathlib.Path, default=ROOT / "build/real-data", help="directory for generated inputs")
     parser.add_argument("--out", type=pathlib.Path, help="a page to write with all figures")
     parser.add_argument("--save", action="store_true", help="write the pages in bench/results that the run covers, as a standard run does")
@@ -50,8 +51,6 @@ def parse_options() -> argparse.Namespace:
         if options.keys <= 0:
             parser.error(f"--keys must be positive, got {options.keys}")
         options.scale = options.keys / large_state.KEYS
-    if options.repeat is None:
-        options.repeat = 3 if options.scale < 5 else 1
     if options.scale <= 0 or options.repeat <= 0:
         parser.error(f"--scale and --repeat must be positive, got {options.scale:g} and {options.repeat}")
     for program in filter(None, (options.program, options.baseline)):
@@ -107,7 +106,7 @@ def main() -> None:
             return
         for group, name in options.selected:
             try:
-                for figure in GROUPS[group][name].measure(settings):
+                for figure in measure_repeatedly(GROUPS[group][name], settings):
                     add(group, figure)
             except Failure as failure:
                 failures.append((group, f"{name}: {failure}"))

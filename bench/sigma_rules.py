@@ -1,11 +1,11 @@
 #!/usr/bin/env python3
 """Startup time and throughput of SigmaHQ's Windows rules on one core, beside rsigma.
 
-usage: ./dev bench sigma CHECKOUT [--events 100000] [--rounds 3]
+usage: ./dev bench sigma CHECKOUT [--events 100000] [--rounds 5]
        ./dev bench sigma --evtx-only [--evtx-file LOG]
 
 CHECKOUT is a checkout of SigmaHQ/sigma. Both engines read the same generated process creation events as JSON Lines, and write JSON alerts.
-Times are CPU times, the best of alternating runs. Startup is a run with one event, and is subtracted for the rate.
+Times are CPU times, with the median and range of alternating runs. Startup is a run with one event, and is subtracted for the rate.
 rsigma gets the log source as an option, and runs without and with each of its optional prefilters. Varpulis derives the log source from each event.
 
 The second part reads such events from .evtx files, beside records_json() of the Python package evtx, which is written in Rust.
@@ -18,6 +18,7 @@ import os
 import pathlib
 import random
 import resource
+import statistics
 import subprocess
 import sys
 import tempfile
@@ -25,6 +26,8 @@ import uuid
 from collections import Counter
 from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
+
+import spread
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "tests/integration/support"))
 import windows_logs  # type: ignore[import-not-found]
@@ -108,8 +111,14 @@ class Engine:
     path_prefix: str
     id_member: str
     alerts: Counter[str] = field(default_factory=Counter)  # of the last run, by rule
-    startup: float = float("inf")
-    total: float = float("inf")
+    startups: list[float] = field(default_factory=list)
+    totals: list[float] = field(default_factory=list)
+
+    def rates(self, events: int, totals: list[float]) -> list[float]:
+        startup = statistics.median(self.startups)
+        if min(totals) <= startup:
+            sys.exit(f"{events} events are too few to measure {self.name}. Hint: increase --events")
+        return [events / (total - startup) for total in totals]
 
     def run(self, events: pathlib.Path) -> float:
         before = child_seconds()
@@ -123,9 +132,8 @@ class Engine:
 def report(engines: list[Engine], events: int) -> None:
     print("| Engine | Startup (s) | Events/s | Alerts |\n|---|---|---|---|")
     for engine in engines:
-        if engine.total <= engine.startup:
-            sys.exit(f"{events} events are too few to measure {engine.name}. Hint: increase --events")
-        print(f"| {engine.name} | {engine.startup:.2f} | {events / (engine.total - engine.startup):,.0f} | {engine.alerts.total():,} |")
+        rates = spread.with_range(engine.rates(events, engine.totals), ",.0f")
+        print(f"| {engine.name} | {spread.with_range(engine.startups)} | {rates} | {engine.alerts.total():,} |")
     ours, *peers = engines
     for peer in peers:
         for rule in sorted((ours.alerts - peer.alerts) | (peer.alerts - ours.alerts)):
@@ -133,19 +141,20 @@ def report(engines: list[Engine], events: int) -> None:
 
 
 def compare_readers(options: argparse.Namespace, log: pathlib.Path) -> None:
-    best = dict.fromkeys(["evtx package", *READINGS], math.inf)
+    seconds: dict[str, list[float]] = {name: [] for name in ["evtx package", *READINGS]}
     for _ in range(options.rounds):
         answer = subprocess.check_output([sys.executable, "-c", READ_WITH_PACKAGE, options.evtx_package, log]).split()
-        count, best["evtx package"] = int(answer[0]), min(best["evtx package"], float(answer[1]))
+        count = int(answer[0])
+        seconds["evtx package"].append(float(answer[1]))
         for name, program in READINGS.items():
             before = child_seconds()
             done = subprocess.run([options.program, "run", "--workers", "1", "--order", "time", "-e", program, log],
                                   stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, encoding="utf-8", check=False)
-            best[name] = min(best[name], child_seconds() - before)
+            seconds[name].append(child_seconds() - before)
             if done.returncode != 0 or f"\n{count} events" not in "\n" + done.stderr.replace(",", ""):
                 sys.exit(f"Varpulis did not read the {count} events that the package found: {done.stderr}")
-    for name, seconds in best.items():
-        print(f"| {log.name} | {name} | {count / seconds:,.0f} | {seconds / best['evtx package']:.2f} |")
+    for name, runs in seconds.items():
+        print(f"| {log.name} | {name} | {count / statistics.median(runs):,.0f} | {spread.with_range(spread.ratios(runs, seconds['evtx package']))} |")
 
 
 def compare_engines(options: argparse.Namespace, folder: pathlib.Path) -> None:
@@ -157,12 +166,12 @@ def compare_engines(options: argparse.Namespace, folder: pathlib.Path) -> None:
         engines += [Engine(" ".join(["rsigma", *flags]), [*command, *flags], "--event=@", "rule_id") for flags in ((), ("--cross-rule-ac",), ("--bloom-prefilter",))]
     one, many = write_events(folder / "one.jsonl", 1), write_events(folder / "many.jsonl", options.events)
     for engine in engines * options.rounds:
-        engine.startup = min(engine.startup, engine.run(one))
-        engine.total = min(engine.total, engine.run(many))
+        engine.startups.append(engine.run(one))
+        engine.totals.append(engine.run(many))
     report(engines, options.events)
     log = write_event_log(folder / "ordered.evtx", options.events)
-    seconds = min(engines[0].run(log) for _ in range(options.rounds)) - engines[0].startup
-    print(f"\nVarpulis on .evtx: {options.events / seconds:,.0f} events/s, {engines[0].alerts.total():,} alerts\n")
+    rates = engines[0].rates(options.events, [engines[0].run(log) for _ in range(options.rounds)])
+    print(f"\nVarpulis on .evtx: {spread.with_range(rates, ',.0f')} events/s, {engines[0].alerts.total():,} alerts\n")
 
 
 def main() -> None:
@@ -175,7 +184,7 @@ def main() -> None:
     parser.add_argument("--evtx-package", help="the directory that contains it; without it, the second part is omitted")
     parser.add_argument("--evtx-file", type=pathlib.Path, action="append", help="a log for the second part, instead of the generated ones")
     parser.add_argument("--events", type=int, default=100_000)
-    parser.add_argument("--rounds", type=int, default=3)
+    parser.add_argument("--rounds", type=int, default=spread.RUNS)
     options = parser.parse_args()
     if options.evtx_only and not options.evtx_package:
         parser.error("--evtx-only requires --evtx-package")

@@ -12,6 +12,7 @@ import sys
 import tempfile
 from collections.abc import Iterator
 
+import spread
 from realistic.harness import OURS, Failure, Settings, generate, run_program
 from sql.constructs import COLUMNS, CONSTRUCTS, ITEMS, KEYS, LABELS, ROWS, Construct
 
@@ -82,9 +83,8 @@ def measure(settings: Settings, name: str, is_live: bool) -> list[str]:
     if not in_sql:
         raise Failure(f"{name} returns no rows. Hint: increase --scale")
     ratios = [sql / vpl for sql, vpl in turns]
-    ratio = statistics.median(ratios)
     return [*(f"{statistics.median(seconds):.3f} s" for seconds in zip(*turns, strict=True)),
-            f"{ratio:.2f} ({min(ratios):.2f} to {max(ratios):.2f})" + " **missed**" * (ratio > TARGET)]
+            spread.with_range(ratios) + " **missed**" * (statistics.median(ratios) > TARGET)]
 
 
 def page(settings: Settings, names: list[str]) -> Iterator[str]:

@@ -6,12 +6,14 @@ import json
 import os
 import pathlib
 import re
+import statistics
 import subprocess
 import sys
 import tempfile
 from collections.abc import Iterator
 from importlib import import_module
 
+import spread
 from realistic.harness import (
     OURS,
     Failure,
@@ -26,7 +28,7 @@ from sql.queries import FILTER, NESTED_LOOPS, WORKLOADS, rows_query
 
 ROWS, KEYS, MANY_KEYS = 1_000_000, 1_000, 1_000_000
 SECTIONS = ["speed", "scaling", "keys"]
-METHOD = """Times are CPU times (user and system), the best of {repeat} runs. The [queries](../sql/queries.py) read {rows:,} generated clicks of {keys:,} keys
+METHOD = """Times are CPU times (user and system), with the median and range of {repeat} runs. The [queries](../sql/queries.py) read {rows:,} generated clicks of {keys:,} keys
 in time order. All engines must return the same rows. The workload "filter only" shows the cost of starting a query and reading its input.
 
 * **Varpulis** reads CSV and writes JSON Lines on one thread. The time covers the whole process.
@@ -44,11 +46,11 @@ def table(settings: Settings, rows: int, keys: int) -> pathlib.Path:
     return generate(settings, "t.csv", query, 0, "FORMAT csv")
 
 
-def run(settings: Settings, program: str, source: pathlib.Path, answer: str, repeat: int | None = None) -> tuple[float, int]:
-    """CPU seconds and the peak bytes of state. A search that was cut short is a failure."""
+def run(settings: Settings, program: str, source: pathlib.Path, answer: str, repeat: int | None = None) -> tuple[list[float], int]:
+    """CPU seconds of each run, and the peak bytes of state. A search that was cut short is a failure."""
     arguments = ["run", "-e", program, str(source), "--event-type", "t", "--time-field", "ts", "--stats=json"]
     output = settings.scratch / answer
-    seconds = min(run_program(settings.programs[OURS], arguments, 1, output).cpu for _ in range(repeat or settings.repeat))
+    seconds = [run_program(settings.programs[OURS], arguments, 1, output).cpu for _ in range(repeat or settings.repeat)]
     streams = json.loads(output.with_suffix(".log").read_text().splitlines()[-1])["streams"]
     if losses := {name for stream in streams for name in stream["counters"]} & {"search_abandoned", "run_evicted", "late"}:
         raise Failure(f"{program} reported {', '.join(losses)}")
@@ -59,13 +61,13 @@ def check(settings: Settings, workload: str, other: str) -> None:
     check_answers(dict.fromkeys(WORKLOADS[workload].columns.split(), "BIGINT"), settings.scratch / workload, [settings.scratch / other])
 
 
-def run_vpl(settings: Settings, workload: str, source: pathlib.Path) -> tuple[float, int]:
+def run_vpl(settings: Settings, workload: str, source: pathlib.Path) -> tuple[list[float], int]:
     measured = run(settings, f"stream Query = {WORKLOADS[workload].vpl}", source, f"{workload} in VPL")
     check(settings, workload, f"{workload} in VPL")
     return measured
 
 
-def run_peer(settings: Settings, engine: type[Flink | Trino], rows: int) -> dict[str, float]:
+def run_peer(settings: Settings, engine: type[Flink | Trino], rows: int) -> dict[str, list[float]]:
     source, seconds = table(settings, rows, KEYS), {}
     with contextlib.closing(engine(settings.scratch)) as peer:
         peer.load(source, rows, KEYS)
@@ -75,14 +77,15 @@ def run_peer(settings: Settings, engine: type[Flink | Trino], rows: int) -> dict
             (settings.scratch / answer).write_text(peer.answer(workload))
             run(settings, workload.sql, source, name, repeat=1)
             check(settings, name, answer)
-            seconds[name] = min(runs[1:])
+            seconds[name] = runs[1:]
     return seconds
 
 
-def run_flink(settings: Settings) -> dict[str, float]:
+def run_flink(settings: Settings) -> dict[str, list[float]]:
     """Extrapolates from a tenth of the rows, without multiplying the fixed cost of a job."""
     seconds = run_peer(settings, Flink, settings.scaled(ROWS) // 10)
-    return {name: seconds[FILTER] + (each - seconds[FILTER]) * 10 for name, each in seconds.items()}
+    fixed = statistics.median(seconds[FILTER])
+    return {name: runs if name == FILTER else [fixed + (each - fixed) * 10 for each in runs] for name, runs in seconds.items()}
 
 
 def line(*cells: str) -> str:
@@ -93,6 +96,11 @@ def heading(title: str, introduction: str, *columns: str) -> str:
     return f"\n## {title}\n\n{introduction}\n\n{line('Workload', *columns)}\n{'|---' * (len(columns) + 1)}|"
 
 
+def beside(other: list[float], own: list[float], target: float) -> str:
+    factor = statistics.median(other) / statistics.median(own)
+    return f"{spread.with_range(other)}: {factor:.2f} ×" + " **missed**" * (factor < target)
+
+
 def speed(settings: Settings, has_peers: bool) -> Iterator[str]:
     source = table(settings, settings.scaled(ROWS), KEYS)
     ours = {name: run(settings, workload.sql, source, name)[0] for name, workload in WORKLOADS.items()}
@@ -100,32 +108,31 @@ def speed(settings: Settings, has_peers: bool) -> Iterator[str]:
     if has_peers:
         others += [(f"Flink SQL {version('flink-sql', 'flink-clients')}, extrapolated", 10, run_flink(settings)),
                    (f"Trino {version('trino', 'trino-main')}", 3, run_peer(settings, Trino, settings.scaled(ROWS)))]
-    yield heading("Speed", "The ratio in parentheses is the time divided by that of Varpulis SQL.", "Varpulis SQL", *(engine for engine, _, _ in others))
+    yield heading("Speed", "Times are in seconds. The factor after a time is its median divided by that of Varpulis SQL.", "Varpulis SQL", *(engine for engine, _, _ in others))
     for name, own in ours.items():
-        yield line(name, f"{own:.3f} s", *(f"{seconds[name]:.3f} s ({seconds[name] / own:.2f})" + " **missed**" * (name != FILTER and seconds[name] / own < target)
-                                          for _, target, seconds in others))
+        yield line(name, spread.with_range(own), *(beside(seconds[name], own, 0 if name == FILTER else target) for _, target, seconds in others))
     yield line("target for patterns", "", *(f"at least {target:g}" for _, target, _ in others))
     yield f"\n{duckdb_status()}"
 
 
 def scaling(settings: Settings) -> Iterator[str]:
     rows = settings.scaled(ROWS)
-    yield heading("Ten times the input", "A ratio of 10 is linear. `(B+)+ C` searches one partition in which every row is a B and none is a C.\n"
-                  "The larger input is measured once.", "Rows", "Time", "Time for ten times the rows", "Ratio")
+    yield heading("Ten times the input", "A ratio of 10 is linear. `(B+)+ C` searches one partition in which every row is a B and none is a C.",
+                  "Rows", "Seconds", "Seconds for ten times the rows", "Ratio")
     queries = [(name, workload.sql, rows) for name, workload in WORKLOADS.items() if name != FILTER]
     for name, query, count in [*queries, ("`(B+)+ C`", NESTED_LOOPS, rows // 10)]:
         small, _ = run(settings, query, table(settings, count, KEYS), "scaled")
-        large, _ = run(settings, query, table(settings, count * 10, KEYS), "scaled", repeat=1)
-        yield line(name, f"{count:,}", f"{small:.3f} s", f"{large:.3f} s", f"{large / small:.1f}")
+        large, _ = run(settings, query, table(settings, count * 10, KEYS), "scaled")
+        yield line(name, f"{count:,}", spread.with_range(small), spread.with_range(large), f"{statistics.median(large) / statistics.median(small):.1f}")
 
 
 def many_keys(settings: Settings) -> Iterator[str]:
     keys = settings.scaled(MANY_KEYS)
     source = table(settings, 2 * keys, keys)
-    yield heading("Many keys", f"{3 * keys:,} rows of {keys:,} keys. State is the `peak_state_bytes` of `--stats=json`.", "SQL", "State of SQL", "VPL", "State of VPL")
+    yield heading("Many keys", f"{3 * keys:,} rows of {keys:,} keys. State is the `peak_state_bytes` of `--stats=json`.", "SQL, s", "State of SQL", "VPL, s", "State of VPL")
     for name in ("V shape", "funnel"):
         measured = [run(settings, WORKLOADS[name].sql, source, name), run_vpl(settings, name, source)]
-        yield line(name, *(cell for seconds, state in measured for cell in (f"{seconds:.3f} s", f"{state / 1e6:,.0f} MB")))
+        yield line(name, *(cell for seconds, state in measured for cell in (spread.with_range(seconds), f"{state / 1e6:,.0f} MB")))
 
 
 def version(directory: str, artifact: str) -> str:
@@ -157,7 +164,7 @@ def main() -> None:
     parser.add_argument("--no-peers", action="store_true", help="measure only Varpulis")
     parser.add_argument("--only", choices=SECTIONS, nargs="+", default=SECTIONS)
     parser.add_argument("--scale", type=float, default=1, help="factor for the number of rows")
-    parser.add_argument("--repeat", type=int, default=2, help="number of measured runs")
+    parser.add_argument("--repeat", type=int, default=spread.RUNS, help="number of measured runs")
     options = parser.parse_args()
     sys.path.append(str(ROOT / "build/duckdb"))
     cache, lines = ROOT / "build/sql-bench", []

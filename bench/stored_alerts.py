@@ -5,10 +5,11 @@ import sys
 import tempfile
 import time
 
-from live_server import BATCH, FEW, Server, keep_least, request, server
+import spread
+from live_server import BATCH, FEW, Server, request, server
 
 PAIRS = "stream Pairs = Open as a -> Close as b .within(1m) .partition_by(id) .emit(id: a.id)\n"
-REQUESTS, REPEAT = 10, 3
+REQUESTS = 10
 
 
 def events_for_pairs(one_in: int) -> list[dict[str, object]]:
@@ -45,11 +46,8 @@ def main() -> None:
         with server(sys.argv[1], folder, "--state-dir", str(folder / "with")) as storing, \
                 server(sys.argv[1], folder, "--state-dir", str(folder / "without"), "--alert-days", "0", "--max-recording", "0") as plain:
             for way, (source, events) in ways.items():
-                best: dict[str, float] = {}
-                for _ in range(REPEAT):
-                    keep_least(best, "with", microseconds(storing, source, events))
-                    keep_least(best, "without", microseconds(plain, source, events))
-                print(f"| {way} | {best['without']:.2f} | {best['with']:.2f} | {best['with'] / best['without']:.2f} |")
+                default, disabled = zip(*([microseconds(each, source, events) for each in (storing, plain)] for _ in range(spread.RUNS)), strict=True)
+                print(f"| {way} | {' | '.join(map(spread.with_range, (disabled, default, spread.ratios(default, disabled))))} |")
 
 
 if __name__ == "__main__":

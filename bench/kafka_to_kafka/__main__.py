@@ -15,7 +15,9 @@ import statistics
 import sys
 import tempfile
 import time
+from typing import NamedTuple
 
+from ..spread import RUNS, ratios, with_range
 from .broker import Broker
 from .engines import (
     Job,
@@ -34,6 +36,9 @@ PRIMER, SETTLING, LIVE = 60 * RATE, 3 * RATE, 20 * RATE  # a live case: a backlo
 CASES = {"sequence": ["Abroad"], "absence": ["Unpaid"], "window": ["Spender"], "steady": ["Abroad", "Unpaid", "Spender"], "latency": ["Declined"]}
 LIVE_CASES = {"steady", "latency"}
 HEADER = "| case | engine | CPU s per million | peak RSS, MB | first result, s | p50 / p99, ms | checkpoints | correct results |\n" + "|---" * 8 + "|"
+SUMMARY_HEADER = ("| case | CPU s per million: Varpulis | Flink | Flink over Varpulis | peak RSS, MB: Varpulis | Flink | Kafka over a file |\n"
+                  + "|---" * 7 + "|")
+ENGINES = ("Varpulis", "Flink")
 
 
 @dataclasses.dataclass
@@ -84,13 +89,22 @@ def on_file(program: str, case: Case, count: int) -> float:
     return (second - first) / count * 1e6
 
 
-def latency(results: list[tuple[float, Result]], sent: dict[int, float]) -> str:
+class Measured(NamedTuple):
+    cost: float  # CPU seconds per million events
+    megabytes: float
+    first_result: float  # seconds after the start
+    latency: tuple[float, float] | None
+    is_correct: bool
+
+
+def latency(results: list[tuple[float, Result]], sent: dict[int, float]) -> tuple[float, float]:
+    """The median and p99, in ms."""
     cuts = statistics.quantiles([(at - sent[result[2]]) * 1000 for at, result in results if result[2] in sent], n=100)
-    return f"{cuts[49]:.0f} / {cuts[98]:.0f}"
+    return cuts[49], cuts[98]
 
 
-def measure(options: argparse.Namespace, broker: Broker, case: Case, engine: str, folder: pathlib.Path) -> tuple[float, bool]:
-    """Prints a row. Returns the CPU seconds per million events, and whether the results were correct."""
+def measure(options: argparse.Namespace, broker: Broker, case: Case, engine: str, folder: pathlib.Path) -> Measured:
+    """Runs an engine once, and prints a row."""
     is_live, sent = case.name in LIVE_CASES, dict[int, float]()
     job = Job(broker.address, f"{folder.name}-in" if is_live else "backlog", folder.name, CASES[case.name], folder)
     broker.create(job.sink)
@@ -110,18 +124,37 @@ def measure(options: argparse.Namespace, broker: Broker, case: Case, engine: str
         megabytes, checkpoints = run.peak_megabytes(), run.checkpoints()
     got, wanted = (collections.Counter(result for _, result in results) for results in (run.results, case.expected))
     verdict = "all" if got == wanted else f"{(wanted - got).total()} missing, {(got - wanted).total()} false of"
-    cells = [case.name, engine, f"{cost:.2f}", f"{megabytes:.0f}", f"{min(at for at, _ in run.results) - run.started:.1f}",
-             latency(run.results, sent) if case.name == "latency" else "", str(checkpoints), f"{verdict} {len(case.expected)}"]
+    measured = Measured(cost, megabytes, min(at for at, _ in run.results) - run.started,
+                        latency(run.results, sent) if case.name == "latency" else None, got == wanted)
+    cells = [case.name, engine, f"{cost:.2f}", f"{megabytes:.0f}", f"{measured.first_result:.1f}",
+             "{:.0f} / {:.0f}".format(*measured.latency) if measured.latency else "", str(checkpoints), f"{verdict} {len(case.expected)}"]
     print(f"| {' | '.join(cells)} |", flush=True)
     if got != wanted:
         print(f"missing: {list(wanted - got)[:3]}\nfalse: {list(got - wanted)[:3]}\n{run.log()}", file=sys.stderr)
-    return cost, got == wanted
+    return measured
+
+
+def print_summary(runs: dict[str, dict[str, list[Measured]]], file_costs: dict[str, list[float]]) -> None:
+    """`runs` is by case, and then by engine."""
+    print(f"\n{SUMMARY_HEADER}")
+    for name, engines in runs.items():
+        ours, flink = ([run.cost for run in each] for each in engines.values())
+        memory = [with_range([run.megabytes for run in each], ",.0f") for each in engines.values()]
+        over_file = with_range(ratios(ours, file_costs[name]), ".1f") if name in file_costs else ""
+        print(f"| {' | '.join([name, with_range(ours, '.1f'), with_range(flink, '.1f'), with_range(ratios(flink, ours)), *memory, over_file])} |")
+    for engine in ENGINES:
+        own = [run for engines in runs.values() for run in engines[engine]]
+        print(f"\n{engine}: first result after {with_range([run.first_result for run in own], '.1f')} s")
+        if latencies := [run.latency for run in own if run.latency]:
+            median, p99 = (with_range(each, ".0f") for each in zip(*latencies, strict=True))
+            print(f"{engine}: latency of {median} ms at the median, and {p99} ms at p99")
 
 
 def parse_options() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="./dev bench kafka", description=__doc__)
     parser.add_argument("--program", type=os.path.abspath, required=True)
     parser.add_argument("--events", type=int, default=600_000, metavar="N", help="of a backlog: a multiple of 100,000, from 400,000 (default: 600,000)")
+    parser.add_argument("--repeat", type=int, default=RUNS, metavar="N", help=f"runs of each engine and case (default: {RUNS})")
     parser.add_argument("--seed", type=int, default=1, metavar="N")
     parser.add_argument("--only", action="append", choices=list(CASES), help="run this case; can be repeated")
     parser.add_argument("--disorder", type=int, default=2000, metavar="MS", help="the longest delay; the watermark stays 2 s (default: 2000)")
@@ -131,6 +164,8 @@ def parse_options() -> argparse.Namespace:
     options = parser.parse_args()
     if options.events % SLIDE or options.events < 4 * SLIDE:
         parser.error(f"invalid --events {options.events}. Hint: use a multiple of 100,000, from 400,000, so that the warm-up has an absence")
+    if options.repeat < 1:
+        parser.error(f"invalid --repeat {options.repeat}. Hint: use 1 or more")
     return options
 
 
@@ -138,8 +173,9 @@ def main() -> int:
     options = parse_options()
     signal.signal(signal.SIGTERM, signal.default_int_handler)  # unwinds, and so stops Kafka and the engine
     gc.disable()  # its pauses would interrupt the pacing
-    names, ratios, is_correct = [name for name in CASES if name in (options.only or CASES)], {}, True
-    over_file = {}
+    names = [name for name in CASES if name in (options.only or CASES)]
+    runs: dict[str, dict[str, list[Measured]]] = {name: {engine: [] for engine in ENGINES} for name in names}
+    file_costs: dict[str, list[float]] = {name: [] for name in names if name not in LIVE_CASES}
     events = shop(options.seed, 2 * options.events + TAIL, options.disorder)
     with contextlib.closing(Broker()) as broker:
         if set(names) - LIVE_CASES:
@@ -147,18 +183,15 @@ def main() -> int:
             broker.fill("backlog", events + closing(events))
         print(HEADER)
         for name in names:
-            case, costs = Case(name, events[:PRIMER + SETTLING + LIVE] if name in LIVE_CASES else events), {}
-            for engine in "Varpulis", "Flink":
-                with tempfile.TemporaryDirectory(prefix=f"{name}-{engine}-") as folder:
-                    costs[engine], agrees = measure(options, broker, case, engine, pathlib.Path(folder))
-                is_correct &= agrees or engine == "Flink"  # a difference of Flink's is only printed
-            ratios[name] = costs["Flink"] / costs["Varpulis"]
-            if name not in LIVE_CASES:
-                over_file[name] = costs["Varpulis"] / on_file(options.program, case, options.events)
-    print(f"\nCPU time of Flink over that of Varpulis: {', '.join(f'{name} {ratio:.2f}' for name, ratio in ratios.items())}; "
-          f"geometric mean {statistics.geometric_mean(ratios.values()):.2f}")
-    if over_file:
-        print(f"CPU time from Kafka over that from a file: {', '.join(f'{name} {ratio:.2f}' for name, ratio in over_file.items())}")
+            case = Case(name, events[:PRIMER + SETTLING + LIVE] if name in LIVE_CASES else events)
+            for _ in range(options.repeat):
+                for engine in ENGINES:
+                    with tempfile.TemporaryDirectory(prefix=f"{name}-{engine}-") as folder:
+                        runs[name][engine].append(measure(options, broker, case, engine, pathlib.Path(folder)))
+                if name in file_costs:
+                    file_costs[name].append(on_file(options.program, case, options.events))
+    print_summary(runs, file_costs)
+    is_correct = all(run.is_correct for engines in runs.values() for run in engines["Varpulis"])  # a difference of Flink's is only printed
     if not is_correct:
         print("error: the results of Varpulis differ from those of the model. Hint: see the examples above", file=sys.stderr)
     return 0 if is_correct else 1

@@ -22,7 +22,7 @@ from workloads import WORKLOADS, Workload
 
 @dataclasses.dataclass
 class Row:
-    """One workload of ours beside one other engine. Events per second are medians, with the best beside them."""
+    """One workload of ours beside one other engine. Events per second are medians."""
     name: str
     title: str
     ours: float
@@ -32,10 +32,9 @@ class Row:
     must: float | None
     outputs: int
     exact: bool | None  # the other engine has given as many results with the same sum
-    ours_best: float
-    peer_best: float | None
+    ours_runs: list[float]  # events per second of each run
     peer_outputs: int | None
-    peer_warm_up: list[float] = dataclasses.field(default_factory=list)  # events per second of each run
+    peer_warm_up: list[float] = dataclasses.field(default_factory=list)
     peer_runs: list[float] = dataclasses.field(default_factory=list)
     peer_warm_up_seconds: float = 0
     peer_converged: bool = False
@@ -68,21 +67,20 @@ def compare(workload: Workload, engines: list[Engine], repeat: int, events: int)
     if timings[0].failure:
         raise timings[0].failure
     us, ours_times = players[0], timings[0].measured
-    mine = rate(ours_times)
+    mine, my_runs = rate(ours_times), [rate([each]) for each in ours_times]
     rows = []
     for them, timing in zip(players[1:], timings[1:], strict=True):
         if timing.failure:
             print(f"{workload.name}: {timing.failure}", file=sys.stderr)
             continue
         theirs = timing.measured
-        fastest = best(timing.warm_up + theirs)
-        peer = fastest if workload.state_grows else rate(theirs)
+        peer = best(timing.warm_up + theirs) if workload.state_grows else rate(theirs)
         exact = them.outputs == us.outputs and math.isclose(them.sum, us.sum, rel_tol=1e-9)
         rows.append(Row(workload.name, workload.title, mine, peer, them.engine.name, round(mine / peer, 2), workload.must, us.outputs, exact,
-                        best(timings[0].warm_up + ours_times), fastest, them.outputs,
+                        my_runs, them.outputs,
                         peer_warm_up=[rate([each]) for each in timing.warm_up], peer_runs=[rate([each]) for each in theirs],
                         peer_warm_up_seconds=round(timing.warm_up_seconds, 1), peer_converged=timing.converged))
-    return rows or [Row(workload.name, workload.title, mine, None, None, None, workload.must, us.outputs, None, best(timings[0].warm_up + ours_times), None, None)]
+    return rows or [Row(workload.name, workload.title, mine, None, None, None, workload.must, us.outputs, None, my_runs, None)]
 
 
 def machine() -> str:

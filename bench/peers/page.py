@@ -61,16 +61,20 @@ def runs(row: dict[str, Any]) -> str:
     return text if row["peer_converged"] else f"{text}, **not converged**"
 
 
+def with_range(rate: float, rates: list[float]) -> str:
+    return f"{short(rate)} ({short(min(rates))} to {short(max(rates))})" if len(rates) > 1 else short(rate)
+
+
 def table(groups: dict[str, list[dict[str, Any]]], unfinished: dict[str, list[str]]) -> str:
     lines = ["| Workload | Varpulis, events/s | Other engine | Events/s | Speedup | Target | Results | Warm-up + measured runs |", "|---|---|---|---|---|---|---|---|"]
     for name, rows in groups.items():
         for number, row in enumerate(sorted(rows, key=lambda row: -(row["peer"] or 0))):
             first = f"{name}: {row['title']}" if number == 0 else ""
-            mine = f"{short(row['ours'])} (best {short(row['ours_best'])})" if number == 0 else ""
+            mine = with_range(row["ours"], row["ours_runs"]) if number == 0 else ""
             must = f"{row['must']:g} ×" if number == 0 and row["must"] and row["peer"] else ""
             if row["peer"]:
                 same = "equal" if row["exact"] else f"**{row['peer_outputs']:,} in the other engine**"
-                lines.append(f"| {first} | {mine} | {row['peer_name']} | {short(row['peer'])} (best {short(row['peer_best'])}) | {times(row['ratio'])} | {must} | "
+                lines.append(f"| {first} | {mine} | {row['peer_name']} | {with_range(row['peer'], row['peer_runs'])} | {times(row['ratio'])} | {must} | "
                              f"{row['outputs']:,}, {same} | {runs(row)} |")
             else:
                 lines.append(f"| {first} | {mine} | {'' if name in unfinished else 'no equivalent query'} | | | | {row['outputs']:,} | |")
@@ -88,11 +92,11 @@ that all engines receive the same events. Their runs are interleaved, so backgro
 
 Time is the CPU time of the thread that feeds the engine, which excludes the JVM's compiler and garbage collector threads. The JVM engines have a heap of
 3 to 8 GB, and run without internal timers or locks. They retain their state between runs, while Varpulis starts each run with empty state.
-Figures are the medians of the measured runs. The best run, in parentheses, may be one of the warm-up.
+Figures are the medians of the measured runs, with their range in parentheses.
 
 After an untimed first run, each engine warms up until it has not become {timing.GAIN_MIN:.0%} faster for {timing.STEADY_RUNS} runs and {timing.STEADY_SECONDS:g} seconds.
 It is marked "not converged" if it was still improving after {timing.WARM_UP_SECONDS_MAX:g} seconds, or if its median beats its best warm-up run by that margin.
-If the second run takes more than {timing.RUN_SECONDS_MAX:g} seconds, it is the only measured run, and has the same mark. [latest.json](latest.json) lists the runs of the JVM engines.
+If the second run takes more than {timing.RUN_SECONDS_MAX:g} seconds, it is the only measured run, and has the same mark. [latest.json](latest.json) lists all runs.
 
 Results are "equal" if their count and the sum of one field agree in the first run. An engine is omitted from a workload if the benchmark has no equivalent
 query for it. It "did not finish" if it failed, or if a run took more than two minutes."""

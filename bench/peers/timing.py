@@ -9,7 +9,6 @@ from engines import Failure, Player
 GAIN_MIN = 0.05  # a smaller improvement is noise
 STEADY_RUNS, STEADY_SECONDS = 2, 4.0
 WARM_UP_SECONDS_MAX = 25.0
-RUNS_MIN, MEASURED_SECONDS_MAX = 3, 6.0
 RUN_SECONDS_MAX = 12.0  # a longer run is not repeated
 
 
@@ -19,7 +18,6 @@ class Timing:
     warm_up: list[float] = dataclasses.field(default_factory=list)
     measured: list[float] = dataclasses.field(default_factory=list)
     warm_up_seconds: float = 0
-    run_seconds: float = 0
     is_steady: bool = False
     failure: Failure | None = None
 
@@ -30,8 +28,7 @@ class Timing:
 
     @property
     def needs_run(self) -> bool:
-        runs = len(self.measured)
-        return not self.failure and bool(self.warm_up) and (runs < RUNS_MIN or runs * self.run_seconds < MEASURED_SECONDS_MAX)
+        return not self.failure and bool(self.warm_up)
 
 
 def warm_up(player: Player, clock: Callable[[], float]) -> Timing:
@@ -46,7 +43,7 @@ def warm_up(player: Player, clock: Callable[[], float]) -> Timing:
         if not timing.warm_up and seconds > RUN_SECONDS_MAX:
             return Timing(measured=[cost])
         timing.warm_up.append(cost)
-        timing.run_seconds, timing.warm_up_seconds = seconds - timing.warm_up_seconds, seconds
+        timing.warm_up_seconds = seconds
         if cost < record * (1 - GAIN_MIN):
             record, record_run, record_seconds = cost, len(timing.warm_up), seconds
         timing.is_steady = len(timing.warm_up) - record_run >= STEADY_RUNS and seconds - record_seconds >= STEADY_SECONDS

@@ -26,7 +26,7 @@ from realistic.harness import (
     speedup,
     timed,
 )
-from realistic.threads import serial_share, two_threads
+from realistic.threads import two_threads
 
 MEAN_GOAL, WORST_GOAL = 1.5, 1  # with default settings
 Schema = dict[str, Any]  # the SQL type of each field, or the schema of an object
@@ -152,8 +152,6 @@ def measure(name: str, question: str, settings: Settings) -> list[Figure]:
     figures = [beside_defaults(speedup(label, source, race.cpu_seconds(), shape.goal), defaults)]
     if name in ("json", "csv"):
         figures.append(two_threads(label, race, defaults))
-        if question != "project":
-            figures.append(serial_share(label, race))
     return figures
 
 

@@ -7,8 +7,9 @@ import os
 import pathlib
 import statistics
 import subprocess
+import tempfile
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from importlib import import_module
 from typing import IO, Any, NamedTuple
 
@@ -53,10 +54,11 @@ class Figure:
     of_baseline: float | None = None  # our CPU time, memory or bytes divided by the baseline's
     with_defaults: Figure | None = None  # the same workload by elapsed time, without thread limits
     section: str | None = None  # of the page, unless it is that of the group
+    extremes: tuple[float, float] | None = None  # of the ratio, over repeated measurements
 
 
 class Workload(NamedTuple):
-    measure: Callable[[Settings], list[Figure]]
+    measure: Callable[[Settings], list[Figure]]  # once
     prepare: Callable[[Settings], object]  # caches the inputs
 
 
@@ -178,21 +180,39 @@ class Race:
             check_answers(column_types(f"SELECT {compared} FROM ({query})"), self.answer, peers)
 
     def run(self, threads: Threads, *only: str) -> dict[str, Timing]:
-        """The medians of alternating runs."""
-        timings: dict[str, list[Timing]] = {name: [] for name in only or self.contenders}
-        for name in list(timings) * self.settings.repeat:
+        """Runs each engine once."""
+        timings = {}
+        for name in only or self.contenders:
             output = self.settings.scratch / name
             output.unlink(missing_ok=True)
-            timings[name].append(self.contenders[name](threads, output))
+            timings[name] = self.contenders[name](threads, output)
             filecmp.clear_cache()
             if not self.answer.exists():
                 output.rename(self.answer)
             elif name in self.settings.programs and not filecmp.cmp(self.answer, output, shallow=False):
                 raise Failure(f"the output of {name} (threads: {threads or 'default'}) is not byte-identical to our first output on one thread")
-        return {name: Timing(*map(statistics.median, zip(*runs, strict=True))) for name, runs in timings.items()}
+        return timings
 
     def cpu_seconds(self) -> dict[str, float]:
         return {name: timing.cpu for name, timing in self.one_thread.items()}
+
+
+def median_figure(turns: Sequence[Figure]) -> Figure:
+    """The measurement with the median ratio, and the range of all ratios."""
+    ranked = sorted((each.ratio, number) for number, each in enumerate(turns) if each.ratio is not None)
+    if not ranked:
+        return turns[0]
+    defaults = [each.with_defaults for each in turns if each.with_defaults]
+    return dataclasses.replace(turns[ranked[len(ranked) // 2][1]], extremes=(ranked[0][0], ranked[-1][0]),
+                               with_defaults=median_figure(defaults) if defaults else None)
+
+
+def measure_repeatedly(workload: Workload, settings: Settings) -> list[Figure]:
+    turns = []
+    for _ in range(settings.repeat):
+        with tempfile.TemporaryDirectory(dir=settings.scratch) as scratch:
+            turns.append(workload.measure(dataclasses.replace(settings, scratch=pathlib.Path(scratch))))
+    return [median_figure(figures) for figures in zip(*turns, strict=True)]
 
 
 def of_baseline(values: dict[str, float]) -> float | None:

@@ -1,7 +1,6 @@
 """The CPU time of durable `events-batch` requests, relative to the same events in a file."""
 import json
 import pathlib
-import statistics
 import tempfile
 
 from live_server import FEW, event, fields, request, server
@@ -49,17 +48,13 @@ def input_file(settings: Settings) -> pathlib.Path:
 def measure(settings: Settings) -> list[Figure]:
     numbers, requests = batch_numbers(settings), settings.scaled(REQUESTS)
     events, output = input_file(settings), settings.scratch / "hot"
-    posted: dict[str, list[float]] = {name: [] for name in settings.programs}
-    read: dict[str, list[float]] = {name: [] for name in settings.programs}
-    for _ in range(settings.repeat):
-        for name, program in settings.programs.items():
-            read[name].append(run_program(program, ["run", "--json", "-e", FEW, str(events)], 1, output).cpu)
-            seconds, results = post(program, numbers, requests, settings.scratch)
-            posted[name].append(seconds)
-            if not results or results != [(row["machine"], row["celsius"]) for row in map(json.loads, output.read_text().splitlines())]:
-                raise Failure(f"the responses of {program} differ from its results for the file")
-    unit = 1e9 / (BATCH * requests)
-    pairs = {name: (statistics.median(posted[name]) * unit, statistics.median(read[name]) * unit) for name in settings.programs}
+    unit, pairs = 1e9 / (BATCH * requests), {}
+    for name, program in settings.programs.items():
+        read = run_program(program, ["run", "--json", "-e", FEW, str(events)], 1, output).cpu
+        posted, results = post(program, numbers, requests, settings.scratch)
+        if not results or results != [(row["machine"], row["celsius"]) for row in map(json.loads, output.read_text().splitlines())]:
+            raise Failure(f"the responses of {program} differ from its results for the file")
+        pairs[name] = (posted * unit, read * unit)
     return [cost("events-batch", "{:.0f} ns per event over HTTP, {:.0f} ns from a file", pairs, 2)]
 
 

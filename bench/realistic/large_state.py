@@ -1,6 +1,5 @@
 """Checkpoints of many keys, and the cost of an event as the number of keys grows."""
 import contextlib
-import dataclasses
 import fcntl
 import functools
 import json
@@ -161,8 +160,6 @@ def checkpoints(kind: str, settings: Settings) -> list[Figure]:
 
 def scaling(kind: str, settings: Settings) -> list[Figure]:
     count, many, few = map(settings.scaled, (SCALING_EVENTS, *SCALING_KEYS))
-    if kind == "comparison":  # its runs are several times as long
-        settings = dataclasses.replace(settings, repeat=1)
     seconds = {}
     for keys in (many, few):
         events = random_keys(settings, keys)

@@ -2,7 +2,8 @@
 from realistic.detection import RULES
 from realistic.harness import Figure
 
-METHOD = """Unless stated otherwise, times are CPU time (user and system) on one thread. They are medians of `--repeat` alternating runs.
+METHOD = """Unless stated otherwise, times are CPU time (user and system) on one thread. Each workload is measured `--repeat` times, with the engines in turn.
+A row shows the measurement with the median ratio, and the range of the ratios.
 Every engine reads a file and writes JSON Lines. The answers on one thread must agree, and our output must be byte-identical for all thread counts.
 The time of Varpulis covers the whole process. DuckDB and Polars are given the schema, and only their query is timed. All inputs are [generated](../realistic/README.md)."""
 SECTIONS = {
@@ -18,23 +19,17 @@ The ratio is DuckDB's time divided by ours. The file holds readings of 100 machi
 
 The ratio is the elapsed time on one thread divided by that on two. On a host with two cores, the runs with default settings supply the latter.
 `detect` runs {RULES} generated Sigma rules over process creation events, and its time includes loading them.""",
-    "serial": """## Serial share
-
-The ratio is the share of CPU time that the main thread spends outside the thread pool, from `perf` samples of one run on two threads, including kernel time.
-**The figures for 8 and 32 cores are projections, not measurements.** They are speedups over one thread by Amdahl's law, 1 / (share + (1 - share) / cores).
-They are upper bounds, which ignore memory bandwidth, contention, and tasks of the pool that depend on each other.""",
     "nexmark": """## Nexmark
 
 The ratio is DuckDB's time divided by ours: below 1, Varpulis is slower. The generator is our own, so the figures are not comparable with published Nexmark results.""",
     "state": """## Checkpoints and keys
 
-Lower ratios are better. Each key has one open window or sequence, and the checkpoint rows come from a single run that reads a pipe. `memory` is the worse of a final and
-a periodic checkpoint, sampled at intervals of at least 5 ms, and includes the child process that writes it. `increment` follows a change to a random 1% of the keys.
-`keys/comparison` is measured once.""",
+Lower ratios are better. Each key has one open window or sequence, and the checkpoint rows come from a run that reads a pipe. `memory` is the worse of a final and
+a periodic checkpoint, sampled at intervals of at least 5 ms, and includes the child process that writes it. `increment` follows a change to a random 1% of the keys.""",
     "server": """## Pauses and recovery of a server
 
 Times are elapsed times, and lower ratios are better. `pause` is the slowest of the single-event requests during three checkpoints. `recovery` lasts from the restart after
-SIGKILL to the first match. The large state is measured once. In the ratio, a pause counts as at least 50 ms, and a recovery as at least 500 ms.
+SIGKILL to the first match. In the ratio, a pause counts as at least 50 ms, and a recovery as at least 500 ms.
 `shuffle` is the same pipeline with two partitions on that server.""",
     "bytes": """## Memory per key
 
@@ -55,7 +50,8 @@ def cells_of(figure: Figure, has_baseline: bool) -> list[str]:
     if figure.goal is not None and figure.ratio is not None:
         is_met = figure.ratio <= figure.goal if figure.is_cost else figure.ratio >= figure.goal
         goal = f"{'at most' if figure.is_cost else 'at least'} {figure.goal:g}: {'met' if is_met else '**missed**'}"
-    cells = [figure.measured, "" if figure.ratio is None else f"{figure.ratio:.3g}", goal]
+    extremes = " ({:.3g} to {:.3g})".format(*figure.extremes) if figure.extremes else ""
+    cells = [figure.measured, "" if figure.ratio is None else f"{figure.ratio:.3g}{extremes}", goal]
     if has_baseline:
         cells.append("" if figure.of_baseline is None else f"{figure.of_baseline:.3g}")
     return cells + (cells_of(figure.with_defaults, has_baseline) if figure.with_defaults else [])

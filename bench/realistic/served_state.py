@@ -6,7 +6,6 @@ import json
 import os
 import pathlib
 import signal
-import statistics
 import tempfile
 import time
 from collections.abc import Iterator
@@ -101,12 +100,12 @@ def life_cycle(program: str, keys: int, partitions: int, settings: Settings) -> 
 
 def measure(workload: str, partitions: int, settings: Settings) -> list[Figure]:
     many, few = settings.scaled(KEYS), settings.scaled(KEYS // 100)
-    small = [life_cycle(settings.programs[OURS], few, partitions, settings) for _ in range(settings.repeat)]
+    small = life_cycle(settings.programs[OURS], few, partitions, settings)
     large = {name: life_cycle(program, many, partitions, settings) for name, program in settings.programs.items()}
 
     def relative(field: str, floor: float) -> Figure:
         seconds = {name: getattr(each, field) for name, each in large.items()}
-        reference = statistics.median(getattr(each, field) for each in small)
+        reference = getattr(small, field)
         return Figure(f"{workload}/{field}", f"{seconds[OURS] * 1000:,.0f} ms with {many:,} keys, {reference * 1000:,.0f} ms with {few:,}",
                       max(seconds[OURS], floor) / max(reference, floor), 4, is_cost=True, of_baseline=of_baseline(seconds), section="server")
 

@@ -39,7 +39,6 @@ def payments(settings: Settings, keys: int = KEYS) -> pathlib.Path:
     return generate(settings, "payments.jsonl", f"SELECT printf('{PAYMENT}', i, below(i, 2, 1000)) FROM numbers ORDER BY bits(i, 1)", settings.scaled(keys))
 
 
-@functools.cache
 def peak_of_run(program: str, source: str, events: pathlib.Path, scratch: pathlib.Path) -> int:
     """Read while the process runs, because the peak that wait4() reports includes the memory of its parent."""
     with tempfile.TemporaryDirectory(dir=scratch) as folder, started(program, source, pathlib.Path(folder)) as run, events.open("rb") as file:

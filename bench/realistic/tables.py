@@ -14,7 +14,7 @@ from realistic.harness import (
     quoted,
     speedup,
 )
-from realistic.threads import serial_share, two_threads
+from realistic.threads import two_threads
 
 ROWS = 2_000_000
 QUESTIONS = {"parquet/filter": (parquet.QUERIES["filter"], 1.0), "parquet/window": (parquet.QUERIES["keyed window"], 1.2)}
@@ -31,7 +31,7 @@ def measure(name: str, settings: Settings) -> list[Figure]:
     race = Race(settings, ["run", "--json", "--event-type", "Reading", "-e", f"stream S = Reading {operators}", str(source)],
                 f"WITH readings AS NOT MATERIALIZED (FROM {quoted(source)}) {query}", compared="machine, v")
     defaults = race.run(None)
-    return [beside_defaults(speedup(name, source, race.cpu_seconds(), goal), defaults), two_threads(name, race, defaults), serial_share(name, race)]
+    return [beside_defaults(speedup(name, source, race.cpu_seconds(), goal), defaults), two_threads(name, race, defaults)]
 
 
 WORKLOADS = {name: Workload(functools.partial(measure, name), input_file) for name in QUESTIONS}

@@ -18,7 +18,7 @@ FILTER = workloads.WORKLOADS[0]
 
 
 def row(peer_name, peer, **others):
-    return {"name": "W1", "title": FILTER.title, "ours": 200e6, "ours_best": 210e6, "peer": peer, "peer_best": peer, "peer_name": peer_name,
+    return {"name": "W1", "title": FILTER.title, "ours": 200e6, "ours_runs": [190e6, 200e6, 210e6], "peer": peer, "peer_name": peer_name,
             "ratio": 200e6 / peer, "must": 30, "outputs": 890, "peer_outputs": 890, "exact": True,
             "peer_warm_up": [peer] * 4, "peer_runs": [peer] * 3, "peer_warm_up_seconds": 6, "peer_converged": True} | others
 
@@ -31,6 +31,7 @@ class Page(unittest.TestCase):
     def test_tells_what_is_met_and_what_is_not(self):
         text = page.page(report(row("Esper", 2e6), row("Siddhi", 4e6)))
         self.assertIn("Varpulis is 50 ×", text)
+        self.assertIn("200 M (190 M to 210 M)", text)
         self.assertIn("meets 1 of 1 speedup targets.", text)
         self.assertIn("meets 0 of 1 speedup targets and misses W1.", page.page(report(row("Siddhi", 10e6))))
 
@@ -85,7 +86,7 @@ class WarmUp(unittest.TestCase):
         self.assertFalse(self.measure([2] * 3 + [1] * 5).converged)
 
     def test_only_very_slow_engines_are_measured_once(self):
-        self.assertEqual([(len(found.measured), found.converged) for found in map(self.measure, ([10] * 9, [50] * 9))], [(3, True), (1, False)])
+        self.assertEqual([(len(found.measured), found.converged) for found in map(self.measure, ([10] * 9, [50] * 9))], [(5, True), (1, False)])
 
     def test_a_failure_is_recorded_in_either_phase(self):
         for runs in (1, 4):
