@@ -8,15 +8,8 @@ if(TARGET varpulis_builtins)
   endforeach()
 endif()
 
-# What end_to_end.py compares with, where simdjson is installed.
+# What live_connectors.py compares with, where simdjson and librdkafka are installed.
 find_package(simdjson QUIET)
-if(simdjson_FOUND)
-  add_executable(json_loop json_loop.cpp)
-  target_compile_options(json_loop PRIVATE -march=native)
-  target_link_libraries(json_loop PRIVATE simdjson::simdjson)
-endif()
-
-# What live_connectors.py compares with, where librdkafka is installed too.
 if(simdjson_FOUND AND TARGET varpulis_client_kafka)
   add_executable(kafka_loop kafka_loop.cpp)
   target_compile_options(kafka_loop PRIVATE -march=native)

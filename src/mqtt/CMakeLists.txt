@@ -12,7 +12,3 @@ if(VARPULIS_TESTS)
     set_tests_properties(varpulis_mqtt_${name} PROPERTIES ENVIRONMENT PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/integration)
   endforeach()
 endif()
-
-# For bench/mqtt.py.
-add_executable(mqtt_load EXCLUDE_FROM_ALL ${PROJECT_SOURCE_DIR}/bench/mqtt_load.cpp)
-target_link_libraries(mqtt_load PRIVATE varpulis_mqtt)

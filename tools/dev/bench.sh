@@ -1,5 +1,5 @@
 # usage: ./dev bench [name] [--save] [--compare COMMIT [--limit PERCENT]] [--peers]
-# run benchmarks; `live`: benchmark the server and connectors into bench/results/live.md; `kafka`: compare with Flink from Kafka to Kafka; `cluster`: measure a cluster and partitioned pipelines; `parquet`: compare with DuckDB; `sigma CHECKOUT`: compare with rsigma on the SigmaHQ rules; `sql`: compare MATCH_RECOGNIZE with Flink SQL and Trino; `sql-constructs`: compare joins, OVER and other SQL constructs with VPL; `cliffs`: compare rules with ordinary variations of them; `tables`: measure lookups, the memory of rows and inspection; `python`: compare the package with pandas, Polars and DuckDB; `real-data`: measure wide records, Nexmark, large state and HTTP batches; `large-state`: only the large state; --save: write results to bench/results/; --compare: compare instruction counts with COMMIT (minutes); --peers: run `real-data`, then compare with Esper, Siddhi and Flink CEP (slow)
+# run benchmarks; `live`: benchmark the server and connectors into bench/results/live.md; `kafka`: compare with Flink from Kafka to Kafka; `cluster`: measure a cluster and partitioned pipelines; `sigma CHECKOUT`: compare with rsigma on the SigmaHQ rules; `sql`: compare MATCH_RECOGNIZE with Flink SQL and Trino; `sql-constructs`: compare joins, OVER and other SQL constructs with VPL; `cliffs`: compare rules with ordinary variations of them; `tables`: measure lookups, the memory of rows and inspection; `python`: compare the package with pandas, Polars and DuckDB; `real-data`: measure wide records, Parquet, Nexmark, large state and HTTP batches; `large-state`: only the large state; --save: write results to bench/results/; --compare: compare instruction counts with COMMIT (minutes); --peers: run `real-data`, then compare with Esper, Siddhi and Flink CEP (slow)
 real_data() {
   require build test
   . tools/dev/shared/test_tools.sh
@@ -58,16 +58,6 @@ if [ "${1:-}" = python ]; then
   build release varpulis varpulis_c
   python_package
   PYTHONPATH=build/wheel/site:build/wheel/frames exec "$python" bench/dataframes.py "$@"
-fi
-
-if [ "${1:-}" = parquet ]; then
-  shift
-  require build test
-  . tools/dev/shared/test_tools.sh
-  format_oracles
-  sql_engine
-  build release varpulis
-  exec "$python" bench/parquet.py --program "$(program release)" "$@"
 fi
 
 if [ "${1:-}" = sigma ]; then
