@@ -1,5 +1,6 @@
 """Tests an installed wheel with only the standard library. `./dev wheel --wine` runs it on Windows Python."""
 import contextlib
+import json
 import pathlib
 import tempfile
 import unittest
@@ -11,6 +12,8 @@ RULE = "stream Hot = Reading .where(celsius > 90) .emit(celsius: celsius)"
 LOCAL_MONTH = 'stream Local = Reading .emit(local_month: month(timestamp, "Asia/Tokyo"))'
 LOOKUP = """connector Store = database(url: "sqlite:empty.db", query: "SELECT $1 * 2 AS doubled")
 stream Doubled = Reading .enrich(Store, key: celsius, fields: [doubled]) .emit(doubled: doubled)"""
+TABLE = """table Limits = file("limits.csv") .key(machine)
+stream Over = Reading .where(celsius > Limits[machine].max) .emit(machine: machine)"""
 
 
 class InstalledWheel(unittest.TestCase):
@@ -30,6 +33,14 @@ class InstalledWheel(unittest.TestCase):
 
     def test_executable(self):
         self.assertIn("Local", str(varpulis.explain(LOCAL_MONTH)))
+
+    def test_table_in_the_library_and_in_the_executable(self):
+        with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as directory, contextlib.chdir(directory):
+            pathlib.Path("limits.csv").write_text("machine,max\npress,90\noven,200\n")
+            pathlib.Path("Reading.csv").write_text("machine,celsius\npress,95\noven,95\n")
+            self.assertEqual([row["machine"] for row in varpulis.run(TABLE, "Reading.csv").to_list()], ["press"])
+            output = _command.execute(["run", "-e", TABLE, "Reading.csv"], {})[0]
+            self.assertEqual([json.loads(line)["machine"] for line in output.splitlines()], ["press"])
 
     def test_plugin_in_the_library_and_in_the_executable(self):
         with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as directory, contextlib.chdir(directory):

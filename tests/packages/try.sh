@@ -16,6 +16,8 @@ try() {
   "$1" run -e 'connector Plant = database(url: "sqlite:///packages/plant.db", query: "SELECT hall FROM machines WHERE name = $1")
 stream Hot = Reading .where(celsius > 98) .enrich(Plant, key: machine, fields: [hall]) .emit(hall: hall)' "$2/tour/machines.jsonl" |
     grep -q '"hall": "north"'
+  (cd "$2/shop" && "$1" run -e 'table Customers = file("customers.csv") .key(user)
+stream Local = Order .where(Customers[user].city == "Odense") .emit(name: Customers[user].name)' events.evt) | grep -q '"name": "Bob Krag"'
 }
 
 if command -v cc c++ g++ clang++; then echo "this system has a compiler"; exit 1; fi
