@@ -1,21 +1,23 @@
 #!/usr/bin/env python3
 """What live events cost, each way beside what it is compared with, in one run. Writes the table of bench/results/live.md.
 
-usage: bench/live.py [--build build/bench] [--program PROGRAM] [--repeat 3] [--page bench/results/live.md]
+usage: bench/live.py [--build build/bench] [--program PROGRAM] [--repeat 5] [--page bench/results/live.md]
 
-The best of --repeat turns counts. `./dev bench live` builds what it needs, and runs it."""
+The table has the medians and ranges of --repeat turns. `./dev bench live` builds what it needs, and runs it."""
 import argparse
 import dataclasses
 import os
 import pathlib
 import re
+import statistics
 import sys
 import tempfile
 import time
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 import live_connectors
 import live_server
+import spread
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 TABLE = re.compile(r"(?<=<!-- measured -->\n).*?(?=<!-- end -->)", re.DOTALL)
@@ -23,22 +25,20 @@ TABLE = re.compile(r"(?<=<!-- measured -->\n).*?(?=<!-- end -->)", re.DOTALL)
 
 @dataclasses.dataclass
 class Row:
+    """One turn. The baseline has the same unit."""
     way: str
-    ours: str
-    beside: str
-    ratio: float | None
+    unit: str
+    ours: float
     aim: str
-
-    def text(self) -> str:
-        return f"| {self.way} | {self.ours} | {self.beside} | {'' if self.ratio is None else f'{self.ratio:.2f}'} | {self.aim} |"
-
-
-def us(value: float) -> str:
-    return f"{value:.2f} µs" if value < 10 else f"{value:.0f} µs"
+    baseline: str = ""
+    theirs: float | None = None
 
 
-def rate(value: float) -> str:
-    return f"{float(f'{value:.3g}'):,.0f} /s"
+def row_text(turns: Sequence[Row]) -> str:
+    first, ours, theirs = turns[0], [turn.ours for turn in turns], [turn.theirs for turn in turns if turn.theirs is not None]
+    spec = ".2f" if max(ours) < 10 else ",.0f"
+    beside = [f"{first.baseline}: {statistics.median(theirs):{spec}} {first.unit}", spread.with_range(spread.ratios(ours, theirs))] if theirs else ["", ""]
+    return f"| {' | '.join([first.way, f'{spread.with_range(ours, spec)} {first.unit}', *beside, first.aim])} |"
 
 
 def syncs_per_second(folder: pathlib.Path, count: int = 300) -> float:
@@ -52,57 +52,48 @@ def syncs_per_second(folder: pathlib.Path, count: int = 300) -> float:
         return count / (time.perf_counter() - begin)
 
 
-def server_rows(program: str, folder: pathlib.Path, repeat: int) -> Iterator[Row]:
-    got = live_server.batches(program, folder, repeat)
-    file = got["file_few_us"]
-    yield Row("`events-batch`, a result for one event in 100", us(got["batch_few_us"]), f"the same from a file: {us(file)}", got["batch_few_us"] / file, "2")
-    yield Row("`events-batch`, a result for each event", us(got["batch_each_us"]), f"the same file; with a result for each event: {us(got['file_each_us'])}",
-              got["batch_each_us"] / file, "4")
-    got = live_server.one_by_one(program, folder, repeat)
-    health = got["health_us"]
-    yield Row("single events over HTTP, sequential", us(got["event_us"]), f"`GET /health`: {us(health)}", got["event_us"] / health, "1.5")
-    yield Row("the same with a state directory", us(got["kept_event_us"]), "", got["kept_event_us"] / health, "")
-    got = live_server.together(program, folder, repeat)
-    disk = f"disk syncs: {rate(syncs_per_second(folder))}"
-    yield Row("single events with a state directory, pipelined", rate(got["pipelined_per_s"]), disk, None, "40,000 /s")
-    yield Row("the same from 32 connections", rate(got["connections_per_s"]), "", None, "40,000 /s")
-    yield Row("WebSocket, 256 in flight", us(live_server.websocket(program, folder, repeat)["websocket_us"]), "", None, "4 µs")
+def server_rows(program: str, folder: pathlib.Path) -> Iterator[Row]:
+    got = live_server.batches(program, folder)
+    yield Row("`events-batch`, a result for one event in 100", "µs", got["batch_few_us"], "2", "a file", got["file_few_us"])
+    yield Row("`events-batch`, a result for each event", "µs", got["batch_each_us"], "", "a file", got["file_each_us"])
+    got = live_server.one_by_one(program, folder)
+    yield Row("single events over HTTP, sequential", "µs", got["event_us"], "1.5", "`GET /health`", got["health_us"])
+    yield Row("the same with a state directory", "µs", got["kept_event_us"], "", "`GET /health`", got["health_us"])
+    got = live_server.together(program, folder)
+    yield Row("single events with a state directory, pipelined", "/s", got["pipelined_per_s"], "40,000 /s", "disk syncs", syncs_per_second(folder))
+    yield Row("the same from 32 connections", "/s", got["connections_per_s"], "40,000 /s")
+    yield Row("WebSocket, 256 in flight", "µs", live_server.websocket(program, folder)["websocket_us"], "4 µs")
 
 
-def connector_rows(program: str, bare_loop: pathlib.Path, folder: pathlib.Path, repeat: int) -> Iterator[Row]:
-    got = live_connectors.mqtt(program, folder, repeat)
-    for way, ours, theirs, aim in (("MQTT, QoS 0", "qos0_us", "mosquitto_sub_qos0_us", "3 µs"),
-                                   ("MQTT, QoS 1, `--durability sync`", "qos1_sync_us", "mosquitto_sub_qos1_us", "8 µs")):
-        yield Row(way, us(got[ours]), f"`mosquitto_sub`: {us(got[theirs])}", got[ours] / got[theirs], aim)
-    if bare_loop.exists() and (ROOT / "build" / "kafka" / "server").is_dir():
-        got = live_connectors.kafka(program, str(bare_loop), folder, repeat)
-        yield Row("Kafka to Kafka, JSON", f"{rate(got['ours_per_s'])}, {us(got['ours_us'])}",
-                  f"a loop of librdkafka and simdjson: {rate(got['bare_per_s'])}, {us(got['bare_us'])}", got["ours_per_s"] / got["bare_per_s"], "0.8")
-    else:
-        yield Row("Kafka to Kafka, JSON", "not measured", "it needs Java, Maven, librdkafka and simdjson", None, "0.8")
-    got = live_connectors.followed_file(program, folder, repeat)
-    yield Row("a tailed file with the journal", rate(got["sync_per_s"]), f"no journal: {rate(got['none_per_s'])}", got["sync_per_s"] / got["none_per_s"], "0.85")
+def connector_rows(program: str, bare_loop: pathlib.Path, folder: pathlib.Path) -> Iterator[Row]:
+    got = live_connectors.mqtt(program, folder)
+    yield Row("MQTT, QoS 0", "µs", got["qos0_us"], "3 µs", "`mosquitto_sub`", got["mosquitto_sub_qos0_us"])
+    yield Row("MQTT, QoS 1, `--durability sync`", "µs", got["qos1_sync_us"], "8 µs", "`mosquitto_sub`", got["mosquitto_sub_qos1_us"])
+    got, loop = live_connectors.kafka(program, str(bare_loop), folder), "a loop of librdkafka and simdjson"
+    yield Row("Kafka to Kafka, JSON", "/s", got["ours_per_s"], "0.8", loop, got["bare_per_s"])
+    yield Row("the same, CPU time", "µs", got["ours_us"], "", loop, got["bare_us"])
+    got = live_connectors.followed_file(program, folder)
+    yield Row("a tailed file with the journal", "/s", got["sync_per_s"], "0.85", "no journal", got["none_per_s"])
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--build", type=pathlib.Path, default=ROOT / "build" / "bench")
     parser.add_argument("--program", type=pathlib.Path, help="another one than that of --build")
-    parser.add_argument("--repeat", type=int, default=3)
+    parser.add_argument("--repeat", type=int, default=spread.RUNS)
     parser.add_argument("--page", type=pathlib.Path, default=ROOT / "bench" / "results" / "live.md")
     given = parser.parse_args()
     program = str((given.program or given.build / "apps" / "varpulis" / "varpulis").resolve())
     page = given.page.read_text(encoding="utf-8")
     if not TABLE.search(page):
         sys.exit(f"{given.page} has no place for the table: it stands between the lines <!-- measured --> and <!-- end -->")
-    lines = ["| Path | Varpulis | Baseline | Ratio | Target |", "|---|---|---|---|---|"]
-    with tempfile.TemporaryDirectory() as name:
-        folder = pathlib.Path(name)
-        for rows in (server_rows(program, folder, given.repeat),
-                     connector_rows(program, given.build.resolve() / "bench" / "kafka_loop", folder, given.repeat)):
-            for row in rows:
-                lines.append(row.text())
-                print(lines[-1], flush=True)
+    turns = []
+    for _ in range(given.repeat):
+        with tempfile.TemporaryDirectory() as name:
+            folder = pathlib.Path(name)
+            turns.append([*server_rows(program, folder), *connector_rows(program, given.build.resolve() / "bench" / "kafka_loop", folder)])
+    lines = ["| Path | Varpulis | Baseline | Ratio | Target |", "|---|---|---|---|---|", *map(row_text, zip(*turns, strict=True))]
+    print("\n".join(lines))
     given.page.write_text(TABLE.sub(lambda _: "\n".join(lines) + "\n", page), encoding="utf-8")
 
 

@@ -90,12 +90,6 @@ def run_command(program: str, folder: pathlib.Path, rules: str, durability: str 
     return [program, "run", str(folder / "rules.vpl"), *state]
 
 
-def best_in_turns(ways: dict[str, Callable[[], Cost]], repeat: int) -> dict[str, Cost]:
-    turns = [{name: way() for name, way in ways.items()} for _ in range(repeat)]
-    return {name: Cost(min(turn[name].elapsed for turn in turns), min(turn[name].processor for turn in turns))
-            for name in ways}
-
-
 def mqtt_packet(first_byte: int, body: bytes) -> bytes:
     assert len(body) < 128, "its length would take two bytes"
     return bytes([first_byte, len(body)]) + body
@@ -151,18 +145,18 @@ class MqttLoad:
         return ["mosquitto_sub", "-h", "127.0.0.1", "-p", str(self.broker.port), "-q", str(self.qos)]
 
 
-def mqtt(program: str, folder: pathlib.Path, repeat: int) -> dict[str, float]:
+def mqtt(program: str, folder: pathlib.Path) -> dict[str, float]:
     """Microseconds of processor time for an event from mosquitto: with QoS 0 and no state, with QoS 1 and
     `--durability sync`, and of `mosquitto_sub`, which only prints them."""
     broker = Mosquitto("allow_anonymous true", "max_queued_messages 0", "persistence false", "log_type error",
                        "log_type notice", "log_type subscribe")
     try:
         qos0, qos1 = MqttLoad(broker, folder, 0), MqttLoad(broker, folder, 1)
-        best = best_in_turns({"qos0_us": lambda: qos0.ours(program), "mosquitto_sub_qos0_us": qos0.theirs,
-                              "qos1_sync_us": lambda: qos1.ours(program), "mosquitto_sub_qos1_us": qos1.theirs}, repeat)
+        costs = {"qos0_us": qos0.ours(program), "mosquitto_sub_qos0_us": qos0.theirs(),
+                 "qos1_sync_us": qos1.ours(program), "mosquitto_sub_qos1_us": qos1.theirs()}
     finally:
         broker.close()
-    return {name: cost.processor / MQTT_EVENTS * 1e6 for name, cost in best.items()}
+    return {name: cost.processor / MQTT_EVENTS * 1e6 for name, cost in costs.items()}
 
 
 class KafkaLoad:
@@ -217,18 +211,19 @@ class KafkaLoad:
         return self.passed_on_by(lambda topic: [bare, self.address, "load", topic])
 
 
-def kafka(program: str, bare: str, folder: pathlib.Path, repeat: int) -> dict[str, float]:
+def kafka(program: str, bare: str, folder: pathlib.Path) -> dict[str, float]:
     """Events per second and microseconds of processor time for each, from Kafka through a filter to Kafka, until the
     broker has the last result. `bare` is the program of bench/kafka_loop.cpp."""
     broker = KafkaBroker()
     try:
         load = KafkaLoad(broker.port, folder)
         load.store()
-        best = best_in_turns({"bare": lambda: load.theirs(bare), "ours": lambda: load.ours(program)}, repeat)
+        load.theirs(bare)  # warms the broker up
+        costs = {"bare": load.theirs(bare), "ours": load.ours(program)}
     finally:
         broker.close()
-    return ({f"{name}_per_s": KAFKA_EVENTS / cost.elapsed for name, cost in best.items()} |
-            {f"{name}_us": cost.processor / KAFKA_EVENTS * 1e6 for name, cost in best.items()})
+    return ({f"{name}_per_s": KAFKA_EVENTS / cost.elapsed for name, cost in costs.items()} |
+            {f"{name}_us": cost.processor / KAFKA_EVENTS * 1e6 for name, cost in costs.items()})
 
 
 def write_readings(path: pathlib.Path) -> None:
@@ -247,11 +242,10 @@ def follow(program: str, path: pathlib.Path, durability: str) -> Cost:
     return receiver.cost
 
 
-def followed_file(program: str, folder: pathlib.Path, repeat: int) -> dict[str, float]:
+def followed_file(program: str, folder: pathlib.Path) -> dict[str, float]:
     """Events per second of a followed file that has its lines already: `--durability none` and `sync`."""
     path = folder / "readings.jsonl"
     write_readings(path)
-    best = best_in_turns({"none": lambda: follow(program, path, "none"), "sync": lambda: follow(program, path, "sync")},
-                         repeat)
+    costs = {durability: follow(program, path, durability) for durability in ("none", "sync")}
     path.unlink()
-    return {f"{name}_per_s": FILE_EVENTS / cost.elapsed for name, cost in best.items()}
+    return {f"{name}_per_s": FILE_EVENTS / cost.elapsed for name, cost in costs.items()}

@@ -102,10 +102,6 @@ def server(program: str, folder: pathlib.Path, *options: str) -> Iterator[Server
             process.terminate()
 
 
-def keep_least(best: dict[str, float], name: str, value: float) -> None:
-    best[name] = min(best.get(name, value), value)
-
-
 def from_file(program: str, folder: pathlib.Path, source: str, results: int) -> float:
     """Seconds of processor time."""
     (folder / "rules.vpl").write_text(source)
@@ -117,42 +113,37 @@ def from_file(program: str, folder: pathlib.Path, source: str, results: int) -> 
     return used.ru_utime + used.ru_stime
 
 
-def batches(program: str, folder: pathlib.Path, repeat: int) -> dict[str, float]:
+def batches(program: str, folder: pathlib.Path) -> dict[str, float]:
     """Microseconds of processor time an event, of a million in 25 requests and in a file."""
     events = [event(number) for number in range(BATCH)]
     lines = "".join(json.dumps({"event_type": "Reading", **fields(number)}) + "\n" for number in range(BATCH))
     (folder / "events.jsonl").write_text(lines * (MILLION // BATCH))
-    best: dict[str, float] = {}
+    costs = {}
     with server(program, folder) as ours:
-        ways = [(name, source, results, request("POST", ours.deploy(source, name) + "/events-batch", {"events": events}))
-                for name, source, results in (("few", FEW, MILLION // 100), ("each", EACH, MILLION))]
-        for _ in range(repeat):
-            for name, source, results, asked in ways:
-                keep_least(best, f"file_{name}_us", from_file(program, folder, source, results))
-                before = ours.processor_seconds()
-                came = 0
-                for _ in range(MILLION // BATCH):
-                    came += ours.connection.call(asked).count(b'"fields"')
-                keep_least(best, f"batch_{name}_us", ours.processor_seconds() - before)
-                assert came == results, came
-    return best
+        for name, source, results in (("few", FEW, MILLION // 100), ("each", EACH, MILLION)):
+            asked = request("POST", ours.deploy(source, name) + "/events-batch", {"events": events})
+            costs[f"file_{name}_us"] = from_file(program, folder, source, results)
+            before = ours.processor_seconds()
+            came = sum(ours.connection.call(asked).count(b'"fields"') for _ in range(MILLION // BATCH))
+            costs[f"batch_{name}_us"] = ours.processor_seconds() - before
+            assert came == results, came
+    return costs
 
 
-def one_by_one(program: str, folder: pathlib.Path, repeat: int, count: int = 10_000) -> dict[str, float]:
+def one_by_one(program: str, folder: pathlib.Path, count: int = 10_000) -> dict[str, float]:
     """Microseconds of processor time a request, each answered before the next one is sent."""
-    best: dict[str, float] = {}
+    costs = {}
     with server(program, folder) as ours, server(program, folder, "--state-dir", str(folder / "one-by-one")) as kept:
         ways = {"health_us": (ours, request("GET", "/health")),
                 "event_us": (ours, request("POST", ours.deploy(FEW) + "/events", event(1))),
                 "kept_event_us": (kept, request("POST", kept.deploy(FEW) + "/events", event(1)))}
-        for _ in range(repeat):
-            for name, (asked_server, asked) in ways.items():
-                calls = count // 5 if asked_server is kept else count
-                before = asked_server.processor_seconds()
-                for _ in range(calls):
-                    asked_server.connection.call(asked)
-                keep_least(best, name, (asked_server.processor_seconds() - before) / calls * 1e6)
-    return best
+        for name, (asked_server, asked) in ways.items():
+            calls = count // 5 if asked_server is kept else count
+            before = asked_server.processor_seconds()
+            for _ in range(calls):
+                asked_server.connection.call(asked)
+            costs[name] = (asked_server.processor_seconds() - before) / calls * 1e6
+    return costs
 
 
 def from_many(port: int, asked: bytes, count: int, connections: int) -> None:
@@ -172,35 +163,28 @@ def from_many(port: int, asked: bytes, count: int, connections: int) -> None:
                     key.data.sendall(asked)
 
 
-def together(program: str, folder: pathlib.Path, repeat: int, count: int = 40_000) -> dict[str, float]:
+def together(program: str, folder: pathlib.Path, count: int = 40_000) -> dict[str, float]:
     """Single events a second that are on the disk when they are answered."""
-    best: dict[str, float] = {}
     with server(program, folder, "--state-dir", str(folder / "together")) as ours:
         asked = request("POST", ours.deploy(FEW) + "/events", event(1))
-        for _ in range(repeat):
-            begin = time.perf_counter()
-            ours.connection.stream(asked, count, 256, ACCEPTED)
-            keep_least(best, "pipelined_per_s", time.perf_counter() - begin)
-            begin = time.perf_counter()
-            from_many(ours.port, asked, count, 32)
-            keep_least(best, "connections_per_s", time.perf_counter() - begin)
-    return {name: count / seconds for name, seconds in best.items()}
+        begin = time.perf_counter()
+        ours.connection.stream(asked, count, 256, ACCEPTED)
+        middle = time.perf_counter()
+        from_many(ours.port, asked, count, 32)
+        return {"pipelined_per_s": count / (middle - begin), "connections_per_s": count / (time.perf_counter() - middle)}
 
 
-def websocket(program: str, folder: pathlib.Path, repeat: int, count: int = 100_000) -> dict[str, float]:
+def websocket(program: str, folder: pathlib.Path, count: int = 100_000) -> dict[str, float]:
     """Microseconds of processor time an event, with 256 under way."""
     text = json.dumps({"type": "inject_event", "event_type": "Reading", "data": fields(1)}).encode()
     assert len(text) < 126
     frame = bytes([0x81, 0x80 | len(text), 0, 0, 0, 0]) + text  # a mask of zeros leaves the text as it is
-    best: dict[str, float] = {}
     with server(program, folder) as ours:
         ours.deploy(FEW)
         talk = Connection(ours.port)
         talk.socket.sendall(request("GET", "/ws").removesuffix(b"\r\n") + b"Connection: Upgrade\r\nUpgrade: websocket\r\n"
                             b"Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n\r\n")
         assert talk.receive().startswith(b"HTTP/1.1 101")
-        for _ in range(repeat):
-            before = ours.processor_seconds()
-            talk.stream(frame, count, 256, b'"success": true')
-            keep_least(best, "websocket_us", (ours.processor_seconds() - before) / count * 1e6)
-    return best
+        before = ours.processor_seconds()
+        talk.stream(frame, count, 256, b'"success": true')
+        return {"websocket_us": (ours.processor_seconds() - before) / count * 1e6}
