@@ -358,7 +358,7 @@ TypeBuilder& EpochBuilder::find_type(std::string_view name) {
 }
 
 void EpochBuilder::end_guarded_event(TypeBuilder& type, EventTime time) {
-  const TimeGuard::Times times = guard_->check(time);
+  const TimeGuard::Times times = guard_->check(type.name(), time);
   if (times.trusted < times.timestamp && clock_ < times.timestamp) {
     outliers_.push_back(positions());
     in_order_ = false;

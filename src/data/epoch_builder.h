@@ -155,7 +155,7 @@ class TimeGuard {
     EventTime trusted;  // what the event proves about the time; earlier than `timestamp` for an outlier
   };
   virtual ~TimeGuard() = default;
-  [[nodiscard]] virtual Times check(EventTime timestamp) = 0;
+  [[nodiscard]] virtual Times check(std::string_view type, EventTime timestamp) = 0;
 };
 
 /// Collects events into an epoch. Decoders call type(), field() and end_event(); their driver calls finish().

@@ -118,7 +118,7 @@ FleetRun fleet_run(std::size_t variant, FleetMaker& maker) {
 
 /// Stands for the guard of a live input that has recognized the fast device.
 struct KnownOutliers final : data::TimeGuard {
-  Times check(EventTime timestamp) override {
+  Times check(std::string_view /*type*/, EventTime timestamp) override {
     if (!is_outlier) trusted = timestamp;
     return {timestamp, trusted};
   }

@@ -34,6 +34,13 @@ void ClockGuard::expect(const Arrival& arrival, const data::EpochBuilder& builde
   builder_ = &builder;
 }
 
+ClockGuard::Times ClockGuard::check(std::string_view type, EventTime timestamp) {
+  if (!follows_clock(type, timestamp)) return check(timestamp);
+  // Before the first dated event, it has the time that a file would give it.
+  const EventTime clock = builder_->clock() == EventTime::min() ? EventTime{0} : builder_->clock();
+  return {clock, clock};
+}
+
 ClockGuard::Times ClockGuard::check(EventTime timestamp) {
   const std::int64_t at = arrival_.at.ns;
   if (at - std::exchange(last_at_, at) > silence_min) resumed_at_ = at;

@@ -1,6 +1,7 @@
 #pragma once
 // Keeps the wrong clocks of single senders from advancing the time of all (docs/guide/clocks.md). It reads no clock: its
 // decisions follow from timestamps and journaled arrival times, so that a replay repeats them.
+#include <algorithm>
 #include <array>
 #include <string>
 #include <vector>
@@ -33,7 +34,14 @@ class ClockGuard final : public data::TimeGuard {
 
   /// Precedes the events that arrived together. `builder` receives them.
   void expect(const Arrival& arrival, const data::EpochBuilder& builder);
-  [[nodiscard]] Times check(EventTime timestamp) override;
+  [[nodiscard]] Times check(std::string_view type, EventTime timestamp) override;
+  /// For an event that does not follow the clock.
+  [[nodiscard]] Times check(EventTime timestamp);
+  /// Events of these types get the engine clock if they have no timestamp; see tables_following_clock().
+  void set_types_following_clock(std::vector<std::string> types) { types_following_clock_ = std::move(types); }
+  [[nodiscard]] bool follows_clock(std::string_view type, EventTime timestamp) const {
+    return timestamp == arrival_.written && std::ranges::contains(types_following_clock_, type);
+  }
   /// Since the last call.
   [[nodiscard]] std::vector<Outlier> take_outliers() { return std::exchange(outliers_, {}); }
   [[nodiscard]] bool is_protecting() const { return is_protecting_; }
@@ -78,6 +86,7 @@ class ClockGuard final : public data::TimeGuard {
 
   bool is_connector_ = false, trusts_clocks_ = false;
   std::int64_t ahead_max_ = ns_per_day, delay_max_ = 0;
+  std::vector<std::string> types_following_clock_;
 
   Phase phase_ = Phase::opening;
   bool is_protecting_ = false;

@@ -9,6 +9,7 @@
 #include "live/input_declarations.h"
 #include "live/message_lines.h"
 #include "live/route_records.h"
+#include "live/sql_tables.h"
 #include "plan/make_plan.h"
 
 namespace varpulis::live {
@@ -51,6 +52,7 @@ RequestSplitter::RequestSplitter(const plan::Plan& plan, std::uint32_t tasks, co
       options_(std::move(options)),
       faults_({.source = {}, .sink = this, .time_use = options_.time_use}) {
   guard_.configure(plan.input, false);
+  guard_.set_types_following_clock(tables_following_clock(plan));
   restart_decoder();
 }
 
@@ -95,7 +97,10 @@ void RequestSplitter::decode(const codec::Chunk& lines, const RequestKeys& keys,
       const bool is_broadcast = keys_.is_broadcast(*rows.type);
       for (std::size_t i = 0; i < rows.size(); ++i) {
         const std::uint32_t task = is_broadcast ? every_task : has_key ? tasks[i] : any_task;
-        by_position[rows.position(i)] = {.time = rows.time(i), .type = type, .task = task};
+        by_position[rows.position(i)] = {.time = rows.time(i),
+                                         .type = type,
+                                         .task = task,
+                                         .follows_clock = guard_.follows_clock(*rows.type, rows.time(i))};
       }
     }
     auto next = by_position.begin();
@@ -113,7 +118,6 @@ void RequestSplitter::preview_clocks(EventTime arrival) {
     if (events_[i].time <= guard_.limit(arrival)) guard_.preview(events_[i].time, {.at = arrival, .written = arrival});
   }
   guard_.end_probation();
-  guard_.expect({.at = arrival, .written = arrival}, *builder_);
 }
 
 Result<void> RequestSplitter::divide(std::span<const std::string_view> events, const RequestKeys& keys,
@@ -129,6 +133,7 @@ Result<void> RequestSplitter::divide(std::span<const std::string_view> events, c
   const std::shared_ptr<const void> owner = text;
   faults_.times.arrival = arrival;
   faults_.times.not_after = guard_.limit(arrival);
+  guard_.expect({.at = arrival, .written = arrival}, *builder_);
   decode({.bytes = {text->data(), size}, .is_last = true, .owner = &owner}, keys, marks);
   if (events_.size() != events.size()) {
     const std::string cause = faults_.stop() ? faults_.stop()->message() : "they are not one JSON object each";
@@ -150,7 +155,7 @@ Result<void> RequestSplitter::divide(std::span<const std::string_view> events, c
     const Event& event = events_[i];
     // A task makes a dead letter of an event that is too far ahead.
     const bool is_valid = event.time <= limit, is_broadcast = is_valid && event.task == every_task;
-    const EventTime trusted = is_valid ? guard_.check(event.time).trusted : event.time;
+    const EventTime trusted = is_valid && !event.follows_clock ? guard_.check(event.time).trusted : event.time;
     const std::uint32_t first = is_broadcast               ? 0
                                 : event.task >= every_task ? task_by_content(events[i], tasks_)
                                                            : event.task;
@@ -160,6 +165,8 @@ Result<void> RequestSplitter::divide(std::span<const std::string_view> events, c
         std::string record;
         append_route_outlier(record, trusted);
         add_mark(task, record);
+      } else if (event.follows_clock) {
+        marks.flush(task, add_mark);
       } else if (is_valid) {
         marks.observe(event.type, event.time, task, add_mark);
       }

@@ -42,6 +42,7 @@ class RequestSplitter final : codec::BadRecords {
     EventTime time = EventTime::max();  // max(): its task will reject it
     std::uint32_t type = 0;             // as PeerMarks::index_of()
     std::uint32_t task = any_task;
+    bool follows_clock = false;  // it tells other tasks nothing about the time
   };
 
   RequestSplitter(const plan::Plan& plan, std::uint32_t tasks, codec::DecodeOptions options);

@@ -42,6 +42,11 @@ bool needs_detected_time(const plan::Plan& plan, const std::string& type) {
   });
 }
 
+bool is_untimed(const plan::Plan& plan, const sema::SqlTable& table) {
+  return plan.sql.needs_time_order && table.time_column.empty() && !table.needs_row_time &&
+         !needs_detected_time(plan, table.type);
+}
+
 /// Without views and other streams.
 std::vector<codec::QueriedTable> queried_tables(const plan::Plan& plan) {
   std::vector<codec::QueriedTable> tables;
@@ -50,10 +55,7 @@ std::vector<codec::QueriedTable> queried_tables(const plan::Plan& plan) {
       return std::ranges::binary_search(stage.input_types, table.type);
     };
     if (plan.reads_sigma_events || std::ranges::none_of(plan.stages, reads_it)) continue;
-    tables.push_back({.type = table.type,
-                      .any_case = table.any_case,
-                      .is_untimed = plan.sql.needs_time_order && table.time_column.empty() &&
-                                    !needs_detected_time(plan, table.type)});
+    tables.push_back({.type = table.type, .any_case = table.any_case, .is_untimed = is_untimed(plan, table)});
   }
   return tables;
 }
@@ -84,6 +86,23 @@ bool reads_column(const plan::Plan& plan, std::string_view type, std::string_vie
   const data::Projection::Type* const read = plan.projection.find(type);
   const auto matches = [field](const std::string& name) { return data::name_matches(name, field); };
   return read != nullptr && std::ranges::any_of(read->fields, matches);
+}
+
+std::vector<std::string> tables_following_clock(const plan::Plan& plan) {
+  const auto is_dated = [&plan](const std::string& type) {
+    const auto table = std::ranges::find(plan.sql.tables, type, &sema::SqlTable::type);
+    return table != plan.sql.tables.end() && !table->time_column.empty() && !table->is_time_optional;
+  };
+  std::vector<std::string> types;
+  for (const sema::SqlTable& table : plan.sql.tables) {
+    const auto combines_it = [&](const plan::Stage& stage) {
+      std::vector<std::string> inputs = stage.input_types;
+      for (const std::uint32_t rank : stage.needed) inputs.append_range(plan.stages[rank].input_types);
+      return std::ranges::contains(inputs, table.type) && std::ranges::any_of(inputs, is_dated);
+    };
+    if (is_untimed(plan, table) && std::ranges::any_of(plan.stages, combines_it)) types.push_back(table.type);
+  }
+  return types;
 }
 
 void use_sql_tables(codec::ReaderOptions& options, const plan::Plan& plan) {

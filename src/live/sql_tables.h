@@ -7,6 +7,9 @@ namespace varpulis::live {
 
 /// Whether a program with SQL names this field of the type.
 [[nodiscard]] bool reads_column(const plan::Plan& plan, std::string_view type, std::string_view field);
+/// The tables without a time that a query combines with one that has a time column. A live row of them that has no
+/// timestamp gets the engine clock, because its arrival time would make the rows of the other tables late.
+[[nodiscard]] std::vector<std::string> tables_following_clock(const plan::Plan& plan);
 /// The part of use_declarations() that concerns SQL.
 void use_sql_tables(codec::ReaderOptions& options, const plan::Plan& plan);
 /// For events that no reader decodes: the value of the type's time column; no result if it needs none.

@@ -110,6 +110,7 @@ struct SqlTable {
   std::string time_column = {};   // may be marked (data/any_case.h); empty: no query names one
   std::string time_format = {};   // as in `@time(format:)`; empty: any
   bool is_time_optional = false;  // input without the time column is processed in arrival order
+  bool needs_row_time = false;    // a stream uses the time of its rows without naming a column, as `$rowtime` does
 };
 
 /// What the SQL of a program requires of the input.

@@ -63,8 +63,10 @@ class SqlInputBinding {
       if ((has_results && watermark_bound_of(stream)) ||
           std::ranges::any_of(stream.operators, [](const auto& each) { return each.spec->holds_rows(); }))
         delayed_.insert(stream.name);
+      if (query_of(stream) == nullptr && (has_results || watermark_bound_of(stream))) note_row_time(stream);
       earlier_[stream.name] = &stream;
     }
+    for (SqlTable& each : sql_.tables) each.needs_row_time = row_times_.contains(each.type);
   }
 
  private:
@@ -117,10 +119,21 @@ class SqlInputBinding {
     check_read_once(source);
     table(source.text).any_case = source.any_case;
     sql_.needs_time_order = sql_.needs_time_order || query.time_column;
-    if (!query.time_column || query.time_column->text == sql_row_time) return;
+    if (!query.time_column) return;
+    if (query.time_column->text == sql_row_time) return note_row_time(source.text);
     reading_ = query.time_reading;
     select_time(source.text, resolve_sql_column(analysis_, analysis_.shape_of(source.text), *query.time_column),
                 *query.time_column);
+  }
+
+  /// Traces the need for the time of a type's rows through streams to the event types of the input.
+  void note_row_time(const std::string& type) {
+    if (!row_times_.insert(type).second) return;
+    if (const auto stream = earlier_.find(type); stream != earlier_.end()) note_row_time(*stream->second);
+  }
+
+  void note_row_time(const BoundStream& stream) {
+    for (const BoundInput& input : stream.inputs) note_row_time(input.type);
   }
 
   SqlTable& table(const std::string& type) {
@@ -144,7 +157,7 @@ class SqlInputBinding {
   }
 
   void require_row_time(const std::string& type, const vpl::Name& written) {
-    if (data::equal_in_any_case(written.text, "timestamp")) return;
+    if (data::equal_in_any_case(written.text, "timestamp")) return note_row_time(type);
     analysis_
         .error(code::declared_time, written.at,
                fmt::format("`{}` cannot be the time column, because `{}` does not pass it on from the input",
@@ -210,6 +223,7 @@ class SqlInputBinding {
   Table<WatermarkBound> bounds_;   // what the readers of a type or stream inherit
   std::set<std::string> live_;     // types and streams that connectors feed
   std::set<std::string> delayed_;  // streams whose rows an operator may have held back
+  std::set<std::string> row_times_;
   std::set<std::pair<std::string, std::string>> traced_;
 };
 

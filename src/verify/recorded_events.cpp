@@ -58,7 +58,7 @@ class RecordedEvents::Reader final : public codec::EventReader, public compare::
     // The event passed a merge that was waiting.
     if (!item.is_outlier && item.time > item.clock) builder.hold_clock(builder.positions() - 1, item.clock);
   }
-  [[nodiscard]] Times check(EventTime timestamp) override { return {timestamp, clock_}; }
+  [[nodiscard]] Times check(std::string_view /*type*/, EventTime timestamp) override { return {timestamp, clock_}; }
 
   const RecordedEvents& events_;
   Order order_;

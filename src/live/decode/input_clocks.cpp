@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "live/sql_tables.h"
 #include "sema/input_settings.h"
 
 namespace varpulis::live {
@@ -12,6 +13,8 @@ void InputClocks::configure(const plan::Plan& plan) {
   unknown_.configure(plan.input, false);
   for (const InputSpec& input : inputs_)
     of(&input).configure(sema::input_settings_of(input.connector, plan.sources, plan.input), !input.is_api());
+  const std::vector<std::string> types = tables_following_clock(plan);
+  for (ClockGuard& guard : guards_) guard.set_types_following_clock(types);
 }
 
 bool InputClocks::has_probation() const { return std::ranges::any_of(guards_, &ClockGuard::is_on_probation); }

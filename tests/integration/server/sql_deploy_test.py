@@ -1,5 +1,6 @@
 """SQL on a server, by itself and imported by VPL.   usage: sql_deploy_test.py PROGRAM"""
 import importlib.util
+import itertools
 import unittest
 from typing import Any
 
@@ -171,6 +172,24 @@ class Input(Program):
         self.api.start()
         for mode in MODES:
             self.assertEqual(self.send([fault(5, envelopes[0])], mode), (0, [(4, 5)]), mode)
+
+    def test_a_table_without_a_time_column_does_not_advance_time(self) -> None:
+        counts = "SELECT pump, COUNT(*) AS b FROM TABLE(TUMBLE(TABLE faults, DESCRIPTOR(ts), INTERVAL '1' MINUTE)) GROUP BY pump, window_start, window_end"
+        pairs = "SELECT l.pump, r.n AS b FROM faults l JOIN faults r ON l.pump = r.pump AND r.ts BETWEEN l.ts + INTERVAL '15' SECOND AND l.ts + INTERVAL '25' SECOND"
+        queries = [(f"SELECT p.a, c.b FROM pumps p JOIN ({counts}) c ON p.pump = c.pump", [(1, 3), (2, 3), (3, 3)], ("one", "ordered")),
+                   (f"SELECT a, 0 AS b FROM pumps UNION ALL SELECT 0 AS a, b FROM ({counts}) c", [(0, 3), (1, 0), (2, 0), (3, 0)], MODES),
+                   (f"SELECT a, 0 AS b FROM pumps UNION ALL SELECT 0 AS a, b FROM ({pairs}) c", [(0, 2), (1, 0), (2, 0), (3, 0)], MODES)]
+        pumps = [{"event_type": "pumps", "fields": {"pump": "p1", "a": a}} for a in (1, 2, 3)]
+        faults = [fault(n, ts=f"2025-05-04 08:{time}") for n, time in enumerate(("00:00", "00:10", "00:20", "01:00"))]
+        for source, wanted, modes in queries:
+            for mode, first in itertools.product(modes, ([faults[0], pumps[0]], [pumps[0], faults[0]])):
+                with self.subTest(source, mode=mode, first=first[0]["event_type"]):
+                    self.api.call("DELETE", f"/api/v1/pipelines/{mode}")
+                    self.deploy(source, mode)
+                    found = self.send([*first, pumps[1], faults[1]], mode)[1]
+                    self.api.kill()
+                    self.api.start()
+                    self.assertCountEqual(found + self.send([pumps[2], *faults[2:]], mode)[1], wanted)
 
     def test_a_column_that_no_event_has_is_an_issue_until_one_has_it(self) -> None:
         clauses = """SELECT pump, in_select FROM faults WHERE in_where IS NULL;
