@@ -50,7 +50,8 @@ class SqlInputBinding {
           live_.insert(stream.name);
         if (delayed_.contains(input.type)) delayed_.insert(stream.name);
       }
-      if (const vpl::StreamDeclaration* const query = query_of(stream)) {
+      const vpl::StreamDeclaration* const query = query_of(stream);
+      if (query != nullptr) {
         bind_query(stream, *query);
         const WatermarkBound own = watermark_bound_of(stream);
         if (own || inherited) inherited = std::max(inherited, bound_after_tables(stream));
@@ -63,7 +64,7 @@ class SqlInputBinding {
       if ((has_results && watermark_bound_of(stream)) ||
           std::ranges::any_of(stream.operators, [](const auto& each) { return each.spec->holds_rows(); }))
         delayed_.insert(stream.name);
-      if (query_of(stream) == nullptr && (has_results || watermark_bound_of(stream))) note_row_time(stream);
+      if (query != nullptr ? reads_row_time(*query) : has_results || watermark_bound_of(stream)) note_row_time(stream);
       earlier_[stream.name] = &stream;
     }
     for (SqlTable& each : sql_.tables) each.needs_row_time = row_times_.contains(each.type);

@@ -103,6 +103,22 @@ std::string resolve_sql_column(Analysis& analysis, const Shape& shape, const vpl
   return known_spelling(name, names_of(shape.fields), analysis.diagnostics).value_or(data::any_case_name(name.text));
 }
 
+bool reads_row_time(const vpl::StreamDeclaration& query) {
+  bool is_found = false;
+  const auto note = [&is_found](const vpl::TreeNode& node) {
+    const auto callee = std::ranges::find(node.fields, "callee", &vpl::TreeField::name);
+    if (callee != node.fields.end() && tree_text(callee->nodes.front(), "name") == "event_time") is_found = true;
+  };
+  for (const vpl::Link& link : query.links) {
+    const auto* const call = std::get_if<vpl::Call>(&link);
+    if (call == nullptr) continue;
+    for (const vpl::Argument& argument : call->arguments) {
+      if (argument.value) for_each_tree_node(vpl::tree_node(*argument.value), note);
+    }
+  }
+  return is_found;
+}
+
 std::vector<catalog::BoundOperator> bind_sql_operators(Analysis& analysis, Pipeline& pipeline,
                                                        std::span<const vpl::Call* const> calls) {
   QueryNames names;

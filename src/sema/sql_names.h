@@ -15,6 +15,9 @@ void resolve_sql_tables(vpl::Program& program, Diagnostics& diagnostics);
 /// As the time column of a query: the time that its input has anyway.
 inline constexpr std::string_view sql_row_time = "$rowtime";
 
+/// Whether an expression of the query reads the time of its row, as `$rowtime` does.
+[[nodiscard]] bool reads_row_time(const vpl::StreamDeclaration& query);
+
 struct Pipeline;
 /// bind_operators() for a SQL stream, preceded by catalog::input_columns().
 [[nodiscard]] std::vector<catalog::BoundOperator> bind_sql_operators(Analysis& analysis, Pipeline& pipeline,

@@ -128,6 +128,7 @@ std::optional<TableColumn> RowResolver::implied_time(const Expression& expressio
   const Identifier* const name = column_name(expression);
   if (name == nullptr || ascii_upper(name->text) != "$ROWTIME" || known_column(expression) != nullptr)
     return std::nullopt;
+  if (!flow_.joined_tables.empty() && qualifiers(expression) > 0) return std::nullopt;  // not the joined row's time
   return implied(row_time_column);
 }
 
@@ -151,6 +152,8 @@ void RowResolver::report_unknown(const Expression& column) {
     error.message = fmt::format("column `{}` could belong to several tables", name.text);
     error.help = fmt::format("name its table, as in `{}.{}`, or declare the columns with CREATE TABLE",
                              flow_.alias.text, name.text);
+  } else if (name.text == row_time_column) {
+    error.help = "a versioned table has no `$rowtime`; select the column of its WATERMARK FOR";
   } else if (may_be_table && !flow_.joined_tables.empty()) {
     error.help = "use the alias of a table in FROM";
   } else if (may_be_table && !flow_.alias.text.empty()) {

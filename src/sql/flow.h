@@ -67,6 +67,11 @@ class RowResolver : public Resolver {
 /// The TableColumn of PROCTIME(), and that of `$rowtime`.
 inline constexpr std::string_view arrival_column = "proctime", row_time_column = "$rowtime";
 
+/// Whether the column keeps the `$rowtime` of a joined table.
+[[nodiscard]] inline bool is_row_time(const Column& column) {
+  return column.is_internal && column.name == row_time_column;
+}
+
 /// Whether a column with this origin is the event time of a table that has this time column.
 [[nodiscard]] inline bool is_same_time(const TableColumn& origin, const TableColumn& time) {
   return origin.is_implied || (is_same_name(origin.name, time.name) && origin.format == time.format);

@@ -200,8 +200,9 @@ bool join_streams(Chain& left, Chain right, JoinStep step, bool looks_back) {
 void add_joined_columns(Flow& flow, std::vector<Column> columns, const JoinStep& step) {
   for (Column& column : columns) {
     column.table = step.alias;
-    column.is_internal = std::ranges::any_of(step.join.using_columns,
-                                             [&](const Identifier& name) { return name.refers_to(column.name); });
+    column.is_internal =
+        is_row_time(column) || std::ranges::any_of(step.join.using_columns,
+                                                   [&](const Identifier& name) { return name.refers_to(column.name); });
     flow.relation.columns.push_back(std::move(column));
   }
   flow.joined_tables.push_back(step.alias);

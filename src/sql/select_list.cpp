@@ -26,7 +26,7 @@ void add_star_columns(const NamedExpression& star, const Flow& input, std::vecto
     const bool is_meant = star.value.path.empty() ? !column.is_internal
                                                   : is_same_name(star.value.path.front(), table) &&
                                                         (!column.is_internal || !column.table.text.empty());
-    if (!is_meant || (input.relation.is_open && column.field.empty())) continue;
+    if (!is_meant || is_row_time(column) || (input.relation.is_open && column.field.empty())) continue;
     items.push_back({{.text = column.name, .at = at, .is_quoted = true}, reference_to(column, input, at)});
   }
 }

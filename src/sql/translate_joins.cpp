@@ -16,6 +16,7 @@ class JoinsTranslation {
   bool run(std::optional<Expression>& where) {
     if (!name_tables()) return false;
     chain_.flow.needs_qualifiers = undeclared_ > 1;
+    keep_row_time(chain_);
     for (std::size_t i = 0; i < tables_.size(); ++i) {
       if (!add_join(i)) return false;
     }
@@ -75,6 +76,23 @@ class JoinsTranslation {
     });
   }
 
+  /// A joined row has only one timestamp, so `t.$rowtime` has to become a column before the join.
+  void keep_row_time(Chain& side) const {
+    std::optional<Expression> reference;
+    for_each_mentioned_column(query_, [&](const Expression& each) {
+      if (each.path.size() == 2 && is_same_name(each.path[0], side.flow.alias) && each.path[1].text == row_time_column)
+        reference = each;
+    });
+    RowResolver rows = side.rows();
+    if (!reference || rows.known_column(*reference) != nullptr) return;
+    Column column = rows.lineage(*reference);
+    column.field = side.attach(translate_term(*reference, rows, side.diagnostics())).path.front().text;
+    column.type = Type::timestamp;
+    column.table = side.flow.alias;
+    column.is_internal = true;
+    side.flow.relation.columns.back() = std::move(column);
+  }
+
   bool close(Chain& side) const {
     if (!side.flow.relation.is_open) return true;
     const Identifier alias = side.flow.alias;
@@ -98,6 +116,7 @@ class JoinsTranslation {
       const auto is_own = [&](const Expression& column) { return is_column_of(aliases_[i + 1], column); };
       return check_no_star(step.alias) && join_file(chain_, std::move(step), is_own);
     }
+    keep_row_time(*right);
     if (!close(chain_) || !close(*right)) return false;
     return join_streams(chain_, std::move(*right), std::move(step), join.as_of && !chain_.input_ends());
   }
