@@ -23,7 +23,14 @@ from realistic import (
     state_size,
     tables,
 )
-from realistic.harness import BASELINE, OURS, Failure, Figure, Settings, measure_repeatedly
+from realistic.harness import (
+    BASELINE,
+    OURS,
+    Failure,
+    Figure,
+    Settings,
+    measure_repeatedly,
+)
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
 GROUPS = {"files": files.WORKLOADS, "parquet": tables.WORKLOADS, "detect": detection.WORKLOADS, "nexmark": auctions.WORKLOADS,

@@ -17,7 +17,8 @@ import tempfile
 import time
 from typing import NamedTuple
 
-from ..spread import RUNS, ratios, with_range
+from bench.spread import RUNS, ratios, with_range
+
 from .broker import Broker
 from .engines import (
     Job,
