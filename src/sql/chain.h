@@ -78,6 +78,8 @@ class Chain {
   [[nodiscard]] bool is_time_attribute(const Expression& time) const;
   /// Makes `time` plus the returned nanoseconds the timestamp of each row. None after an error.
   std::optional<std::int64_t> use_time(const Expression& time);
+  /// Makes `time` itself the timestamp, also where that moves rows back. False after an error.
+  bool use_exact_time(const Expression& time);
   /// Also makes it the order in which the next operator receives the rows.
   std::optional<std::int64_t> order_by_time(const Expression& time);
   /// If `time` is a window bound, a following use_time() stamps the rows with the last instant of their window.

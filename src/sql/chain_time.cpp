@@ -62,6 +62,15 @@ std::optional<std::int64_t> Chain::use_time(const Expression& time) {
   return std::nullopt;
 }
 
+bool Chain::use_exact_time(const Expression& time) {
+  Column column = rows().lineage(time);
+  if (flow.updates || column.time_shift.value_or(0) == 0) return use_time(time).has_value();
+  column.time_lag += std::max<std::int64_t>(*column.time_shift, 0);
+  column.time_shift = 0;
+  restamp(time, column);
+  return true;
+}
+
 void Chain::stay_in_window(const Expression& time) {
   const Column* const bound = rows().column_name(time) == nullptr ? nullptr : rows().known_column(time);
   if (bound == nullptr || !bound->window || !bound->window->is_inside || !bound->time_shift) return;
@@ -108,7 +117,9 @@ void Chain::restamp(const Expression& time, const Column& column) {
   vpl::Expression value = nodes::name(column.field_name(), time.at);
   if (RowResolver resolver = rows(); column.type != Type::timestamp)
     value = translate_term(time, resolver, diagnostics(), Type::timestamp).value;
-  reorder(nodes::list(nodes::argument(shifted_time(std::move(value), shift))), time.at);
+  std::vector<vpl::Argument> arguments = nodes::list(nodes::argument(shifted_time(std::move(value), shift)));
+  if (column.time_lag > 0) arguments.push_back(duration_argument("lag", column.time_lag, time.at));
+  reorder(std::move(arguments), time.at);
   leave_tables();
   flow.time_column.reset();
   for (Column& each : flow.relation.columns) {
@@ -117,6 +128,7 @@ void Chain::restamp(const Expression& time, const Column& column) {
     const bool is_chosen = each.field_name() == column.field_name();
     each.is_event_time = is_chosen && shift == 0;
     each.time_shift.reset();
+    each.time_lag = 0;
     if (is_sibling && !each.is_event_time) each.time_shift = each.window->to_end - column.window->to_end + shift;
     else if (is_chosen && shift != 0) each.time_shift = shift;
     if (each.window) each.window->leave();

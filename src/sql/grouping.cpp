@@ -43,7 +43,10 @@ Column GroupResolver::lineage(const Expression& expression) {
   if (window_.call != nullptr || std::ranges::none_of(window_.keys, is_key)) return {};
   // The bounds of an inner window still describe the groups.
   const Column key = rows_.lineage(expression);
-  return key.window ? Column{.is_event_time = key.is_event_time, .time_shift = key.time_shift, .window = key.window}
+  return key.window ? Column{.is_event_time = key.is_event_time,
+                             .time_shift = key.time_shift,
+                             .time_lag = key.time_lag,
+                             .window = key.window}
                     : Column{};
 }
 

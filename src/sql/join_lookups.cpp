@@ -100,11 +100,7 @@ bool wait_for_changes(Chain& left, const Expression& time) {
   if (std::ranges::any_of(column.origins,
                           [](const TableColumn& each) { return each.is_implied && each.name.text == arrival_column; }))
     return true;
-  if (column.time_shift.value_or(0) != 0) {
-    return left.scope().fail(code::unsupported, time.at, "this value is not the event time of the rows",
-                             "join the versioned table before an interval join, or use window_end after a window");
-  }
-  if (!left.use_time(time)) return false;
+  if (!left.use_exact_time(time)) return false;
   if (!left.stream().links.empty()) left.start_stream();
   left.flow.out_of_order = left.flow.out_of_order.value_or(0);
   left.use_watermark(time.at);

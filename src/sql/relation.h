@@ -36,6 +36,7 @@ struct Column {
   std::vector<TableColumn> origins = {};
   /// Adding these nanoseconds gives a time that is not before the timestamp of the row, so rows can be ordered by it.
   std::optional<std::int64_t> time_shift = {};
+  std::int64_t time_lag = 0;  // ns by which that time can precede the timestamp after all, as `window_time` does
   std::optional<WindowRole> window = {};
   std::optional<std::int64_t> rank_max = {};  // of ROW_NUMBER, if rows above it have been removed
   // Between FROM and SELECT:

@@ -13,6 +13,7 @@ void merge_column(Column& all, const Column& next) {
   const std::optional<std::int64_t> a = shift_of(all), b = shift_of(next);
   all.is_event_time = all.is_event_time && next.is_event_time;
   all.time_shift = a && b && !all.is_event_time ? std::optional(std::max(*a, *b)) : std::nullopt;
+  all.time_lag = std::max(all.time_lag, next.time_lag);
   all.type = common_type(all.type, next.type);
   if (next.origins.empty()) all.origins.clear();
   if (!all.origins.empty()) all.origins.insert(all.origins.end(), next.origins.begin(), next.origins.end());

@@ -129,6 +129,7 @@ Column WindowClause::column(WindowBound bound) const {
   const bool is_start = bound == WindowBound::start, tumbles = call->text == "TUMBLE";
   return {.type = Type::timestamp,
           .time_shift = shift + (is_start ? size : 0),
+          .time_lag = bound == WindowBound::time ? last_millisecond : 0,
           .window = WindowRole{.window = call->at,
                                .to_end = is_start                     ? size
                                          : bound == WindowBound::time ? last_millisecond

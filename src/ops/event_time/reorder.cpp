@@ -24,7 +24,8 @@ class Reorder final : public TimedOperator {
  public:
   explicit Reorder(const ReorderPlan& plan)
       : by_due_time_(plan.key == SortKey::due_time),
-        delay_(plan.keeps_peers_together ? 1 : 0),
+        keeps_peers_(plan.keeps_peers_together),
+        delay_(plan.keeps_peers_together ? 1 : plan.lag),
         new_time_(plan.new_time) {}
 
   void begin_batch(const data::Rows& rows, OperatorContext& context) override {
@@ -93,7 +94,7 @@ class Reorder final : public TimedOperator {
     begin_batch({}, context);
     // Time never passes the last peers, which follow the results of all deadlines.
     while (!waiting_.empty())
-      release_first({.position = position, .deadline = delay_ > 0 ? EventTime::max() : waiting_.first().key.time},
+      release_first({.position = position, .deadline = keeps_peers_ ? EventTime::max() : waiting_.first().key.time},
                     context);
     end_batch({}, context, out);
   }
@@ -268,7 +269,7 @@ class Reorder final : public TimedOperator {
     return {};
   }
 
-  const bool by_due_time_;
+  const bool by_due_time_, keeps_peers_;
   const std::uint64_t delay_;  // ns
   const ExpressionPtr new_time_;
   WaitingRows waiting_;
@@ -294,7 +295,7 @@ class ReorderSpec final : public OperatorSpec {
     if (plan_.new_time) plan_.new_time->collect_fields(use);
   }
   [[nodiscard]] OperatorFlags flags() const override {
-    return {.needs_time = true, .holds_rows = true, .sorts_by = plan_.key};
+    return {.needs_time = true, .holds_rows = true, .sorts_by = plan_.key, .frontier_lag = plan_.lag};
   }
   [[nodiscard]] EventTime earliest_deadline(EventTime row) const override { return row; }
   [[nodiscard]] StateScope state_scope() const override { return {.rows = plan_.scope}; }

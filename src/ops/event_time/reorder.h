@@ -7,7 +7,8 @@ struct ReorderPlan {
   catalog::SortKey key = catalog::SortKey::timestamp;
   std::string text = "reorder()";
   std::string holds = "the rows within the out-of-order bound";
-  catalog::ExpressionPtr new_time = nullptr;  // replaces the timestamps, and is not earlier than they are
+  catalog::ExpressionPtr new_time = nullptr;  // replaces the timestamps
+  std::uint64_t lag = 0;                      // ns by which the new time can be earlier than they are
   bool keeps_peers_together = false;  // a row waits until time has passed it, so equal timestamps leave in one batch
   catalog::StateScope::Rows scope = catalog::StateScope::Rows::any;
 };

@@ -18,9 +18,11 @@ catalog::OperatorSpecPtr bind_sql_reorder(const catalog::BoundCall& call, Diagno
     return reorder(
         {.text = "reorder(with peers)", .holds = "the rows of the latest time", .keeps_peers_together = true});
   const catalog::ExpressionPtr time = call.arguments.empty() ? nullptr : call.arguments.front().expression;
+  const catalog::BoundArgument* const lag = call.find("lag");
   return reorder({.text = fmt::format("reorder({})", time ? time->text() : "event_time()"),
                   .holds = holds,
                   .new_time = time,
+                  .lag = lag == nullptr ? 0 : lag->constant.as_duration(),
                   .scope = catalog::StateScope::Rows::all});
 }
 
@@ -28,7 +30,9 @@ catalog::OperatorSpecPtr bind_sql_reorder(const catalog::BoundCall& call, Diagno
 
 catalog::OperatorDescriptor sql_reorder_operator() {
   return {.name = catalog::sql_reorder_name,
-          .parameters = {{.name = "time", .required = false}, {.name = "peers", .required = false, .named = true}},
+          .parameters = {{.name = "time", .required = false},
+                         {.name = "peers", .required = false, .named = true},
+                         {.name = "lag", .kind = catalog::ParameterKind::duration, .required = false, .named = true}},
           .traits = {.stateful = true},
           .bind = &bind_sql_reorder};
 }

@@ -187,7 +187,9 @@ class Deployments(Program):
                 events = [{"event_type": row["event_type"], "fields": {name: row[name] for name in row if name != "event_type"}} for row in rows]
                 # The tables are idle after these events, so all windows close.
                 clocks = [{"event_type": "Clock", "timestamp": (START + datetime.timedelta(hours=hours)).isoformat(), "fields": {}} for hours in (2, 4)]
-                found.extend(self.send(api, f"p{number}", events + clocks * (part == 2)))
+                # A deadline that the last row unblocks fires at the next event, or else after the response.
+                closing = [{"event_type": "Clock", "timestamp": START.isoformat(), "fields": {}}]
+                found.extend(self.send(api, f"p{number}", events + clocks * (part == 2) + closing))
             end()
         return outputs
 
@@ -220,6 +222,16 @@ class Constructs(Deployments):
 
     def test_server_with_restarts(self):
         self.check_server(range(2))
+
+    def test_window_time_may_precede_the_last_row(self):
+        tables = "".join(f"CREATE TABLE {name} (ts TIMESTAMP(6), k STRING, WATERMARK FOR ts AS ts);" for name in "ab")
+        rows = [("a", "09.9995", "x"), ("b", "09.9996", "y"), ("a", "11", "y"), ("b", "12", "x")]
+        events = "event_type,ts,k\n" + "".join(f"{table},2026-05-04T08:00:{second}Z,{key}\n" for table, second, key in rows)
+        for kind, step in (("TUMBLE", ""), ("HOP", "INTERVAL '5' SECOND,"), ("CUMULATE", "INTERVAL '5' SECOND,")):
+            query = f"""{tables} SELECT w.k, w.n FROM (SELECT window_time AS ts, k, COUNT(*) AS n FROM TABLE({kind}(TABLE a, DESCRIPTOR(ts), {step} INTERVAL '10' SECOND))
+                GROUP BY window_start, window_end, window_time, k) w JOIN b ON w.k = b.k AND b.ts BETWEEN w.ts AND w.ts + INTERVAL '3' SECOND"""
+            done = subprocess.run([self.program, "run", "-e", query], input=events, capture_output=True, encoding="utf-8", timeout=60 * SLOWDOWN, check=True)
+            self.assertEqual([(row["k"], row["n"]) for row in map(json.loads, done.stdout.splitlines())], [("x", 1)], kind + done.stderr)
 
     def test_long_run(self):
         seeds = range(*map(int, os.environ.get("VARPULIS_SQL_SEEDS", "0:60").split(":")))
