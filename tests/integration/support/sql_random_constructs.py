@@ -197,6 +197,7 @@ def combine(chance, has_arrays):
     """The names of two constructs, the query of the second over the first, and a statement that has to precede it."""
     inner = chance.choice(CONSTRUCTS)
     first = getattr(Queries(chance, "a", Relation("a", True, True), has_arrays), inner)()
+    first = dataclasses.replace(first, text=re.sub(r"\brn\b", "inner_rn", first.text))  # `SELECT *, ... AS rn` would have it twice
     outer = chance.choice(OF_ANY_ROWS + (OF_TIMED_ROWS * first.is_timed + OF_ORDERED_ROWS * first.is_ordered) * 2)
     form = chance.choice(["WITH", "view", "subquery"])
     source = dataclasses.replace(first, text=f"SELECT {'ts, ' * first.is_timed}{VALUES} FROM ({first.text}) t") if "window_" in first.text else first
