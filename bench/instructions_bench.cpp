@@ -1,9 +1,21 @@
 // Short, fixed workloads, one for each kind of rule, for `./dev bench --compare`: it counts the instructions that the engine needs for them in two
-// trees, so that other work on the machine does not matter. It copies this file and the two headers that it needs into the older tree.
-#include <algorithm>
-#include <string_view>
+// trees, so that other work on the machine does not matter. It copies this file and the header that it needs into the older tree.
+#include <benchmark/benchmark.h>
+#include <fmt/format.h>
 
-#include "bench/program_run.h"
+#include <algorithm>
+#include <cstdio>
+#include <cstdlib>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "bench/epoch_list.h"
+#include "engine/compile.h"
+#include "engine/engine.h"
+#include "engine/epoch_size.h"
+#include "library/builtin_catalog.h"
+#include "os/memory.h"
 
 using namespace varpulis;
 
@@ -172,13 +184,33 @@ std::vector<data::Epoch> epochs_of(const Workload& workload, const plan::Plan& p
   return epochs.finish();
 }
 
+class CountingSink : public engine::OutputSink {
+ public:
+  void output(const data::Rows& rows, std::size_t begin, std::size_t count) override {
+    benchmark::DoNotOptimize(rows.batch->columns.front().get() + begin);
+    outputs += count;
+  }
+  void print(std::string_view) override {}
+  void log(catalog::LogLevel, std::string_view, std::string_view) override {}
+  void alert(std::string_view, std::string_view, std::string_view) override {}
+  void warning(std::string_view, std::string_view) override {}
+  void write(std::size_t, const data::Rows&, std::size_t, std::size_t) override {}
+  std::uint64_t outputs = 0;
+};
+
+[[noreturn]] void fail(const std::string& message) {
+  fmt::print(stderr, "{}\n", message);
+  std::exit(1);
+}
+
 void run(const Workload& workload) {
-  keep_freed_memory();
+  os::keep_freed_memory();
   const catalog::Catalog catalog = builtin_catalog();
   const engine::Compilation compilation = engine::compile("bench", workload.program(), catalog, {});
-  if (!compilation.plan) bench::fail("the program of the workload does not compile: " + compilation.diagnostics.all().front().message);
+  if (!compilation.plan)
+    fail("the program of the workload does not compile: " + compilation.diagnostics.all().front().message);
   const std::vector<data::Epoch> epochs = epochs_of(workload, *compilation.plan);
-  bench::CountingSink sink;
+  CountingSink sink;
   engine::Engine engine(compilation.plan, {.workers = 1}, sink);
   varpulis_counted(engine, epochs);
   fmt::print("{}\n", sink.outputs);
@@ -193,7 +225,7 @@ int main(int count, char** arguments) {
     return 0;
   }
   const auto* const found = std::ranges::find(workloads, std::string_view(arguments[1]), &Workload::name);
-  if (found == std::end(workloads)) bench::fail(fmt::format("there is no workload '{}'", arguments[1]));
+  if (found == std::end(workloads)) fail(fmt::format("there is no workload '{}'", arguments[1]));
   run(*found);
   return 0;
 }

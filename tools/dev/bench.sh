@@ -145,7 +145,7 @@ if [ -n "$baseline" ]; then
     git archive "$commit" | tar -x -C "$before"
   fi
   # The same workloads in both trees.
-  cp bench/instructions_bench.cpp bench/program_run.h bench/epoch_list.h "$before/bench/"
+  cp bench/instructions_bench.cpp bench/epoch_list.h "$before/bench/"
   (cd "$before" && build bench instructions_bench)
   build bench instructions_bench
   exec python3 tools/dev/shared/compare_instructions.py "$before/build/bench" build/bench --name "$name" --limit "$limit"
