@@ -17,11 +17,15 @@ namespace {
 using Clock = std::chrono::steady_clock;
 using JetStream = Handle<jsCtx, &jsCtx_Destroy>;
 
-constexpr std::int64_t ns_per_second = 1'000'000'000;
+constexpr std::int64_t ns_per_second = 1'000'000'000, ns_per_millisecond = 1'000'000;
 constexpr std::chrono::seconds request_life{5}, patience{5};
 constexpr std::int64_t portion_first = 64, portion_max = 2000, portion_bytes = 4 << 20;
 constexpr std::chrono::milliseconds backlog_check_interval{250};
 constexpr int inactive_threshold_excess = 10'153;  // an error of servers since 2.10, for which the library has no name yet
+
+/// The latest time up to `ms` that the library can send. It omits the leading zeros of a fraction: 0.05 s becomes 0.5 s.
+/// Never 0, which it treats as no time.
+std::int64_t encodable_ms(std::int64_t ms) { return std::max<std::int64_t>(ms % 1000 < 100 ? ms - ms % 1000 : ms, 1); }
 
 class StreamSource {
  public:
@@ -84,6 +88,7 @@ class StreamSource {
     std::string stream, filter, durable;
     bool begins_at_end = false, is_new = true;
     std::int64_t start_ms = 0;  // of `start_time`; 0: there is none
+    std::uint64_t last_before_creation = 0;  // sequence in the stream, if this source created the consumer by time
     std::uint64_t last = 0;  // sequence in the stream that was taken
     std::string name = {};   // that the server knows it by
     std::string inbox_name = {};
@@ -111,6 +116,10 @@ class StreamSource {
     natsStatus awaited_status = NATS_TIMEOUT;
 
     [[nodiscard]] bool starts_by_time() const { return start_ms > 0 && (is_new || !durable.empty()); }
+    /// Such a message is delivered because encodable_ms() rounds down.
+    [[nodiscard]] bool precedes_start(const JetStreamMark& mark) const {
+      return mark.sequence <= last_before_creation && mark.time < start_ms * ns_per_millisecond;
+    }
     [[nodiscard]] bool has_queued() const {
       std::uint64_t count = 0;
       return awaited_status != NATS_TIMEOUT || natsSubscription_QueuedMsgs(inbox.get(), &count) != NATS_OK || count > 0;
@@ -161,7 +170,7 @@ class StreamSource {
     consumer.first = first;
     jsStreamInfo_Destroy(info);
     if (consumer.durable.empty() && !consumer.starts_by_time()) find_place(consumer, first, last, taker);
-    if (const natsStatus status = make_consumer(consumer, error); status != NATS_OK) return refused(consumer, status, error);
+    if (const natsStatus status = make_consumer(consumer, last, error); status != NATS_OK) return refused(consumer, status, error);
     if (consumer.durable.empty() && consumer.starts_by_time()) report_start(consumer, taker);
     if (consumer.is_pushed) {
       static_cast<void>(lost(NATS_OK));
@@ -208,6 +217,11 @@ class StreamSource {
                  ", possibly including some after the start time. Hint: raise the stream's limits");
     taker.take({}, consumer.part(), std::to_string(consumer.last));
   }
+  void report_skipped(const Consumer& consumer, const Taker& taker) const {
+    if (is_history_)
+      taker.take({}, std::string(client::older_messages_part) + consumer.part(), std::string(client::older_messages_skipped));
+    taker.take({}, consumer.part(), std::to_string(consumer.last));
+  }
   static void tell_removed(const Consumer& consumer, std::uint64_t next, const Taker& taker) {
     taker.tell("the retention limits of stream " + consumer.stream + " removed the messages between " +
                std::to_string(consumer.last) + " and " + std::to_string(next) +
@@ -224,7 +238,7 @@ class StreamSource {
     if (consumer.first > consumer.last + 1) tell_removed(consumer, next, taker);
   }
 
-  natsStatus make_consumer(Consumer& consumer, jsErrCode& error) {
+  natsStatus make_consumer(Consumer& consumer, std::uint64_t last, jsErrCode& error) {
     jsConsumerConfig config;
     jsConsumerInfo* info = nullptr;
     jsConsumerConfig_Init(&config);
@@ -247,7 +261,8 @@ class StreamSource {
     }
     if (consumer.starts_by_time()) {
       config.DeliverPolicy = js_DeliverByStartTime;
-      config.OptStartTime = consumer.start_ms * 1'000'000;
+      config.OptStartTime = encodable_ms(consumer.start_ms) * ns_per_millisecond;
+      consumer.last_before_creation = last;
     }
     const auto add = [&] { return js_AddConsumer(&info, streams_.get(), consumer.stream.c_str(), &config, nullptr, &error); };
     natsStatus status = add();
@@ -390,7 +405,9 @@ class StreamSource {
       } else if (mark->deliveries > 1 && is_on_the_way(consumer, mark->sequence)) {
         continue;
       }
-      if (!is_first_match(consumer, subject_of(next))) {
+      const bool is_early = consumer.precedes_start(*mark);
+      if (is_early && consumer.durable.empty() && batch.empty()) report_skipped(consumer, taker);
+      if (is_early || !is_first_match(consumer, subject_of(next))) {
         if (!consumer.durable.empty()) safe_.emplace_back(natsMsg_GetReply(next));
         continue;
       }

@@ -313,6 +313,23 @@ class JetStream(Shop):
             start = stamp(time.time() + 60)
         self.assertEqual([row["id"] for row in self.rows("Seen")], list(range(5, 15)))
 
+    def test_a_start_time_in_the_first_tenth_of_a_second(self):
+        start = int(time.time()) + 1.05
+        while not self.events or self.events[-1]["at"] < start + 0.1:
+            self.pay_now(1)
+            time.sleep(0.005)
+        with self.nats.client() as client:
+            stored = [client.ask(f"$JS.API.STREAM.MSG.GET.{self.topic}", {"seq": each["id"] + 1})["message"]["time"] for each in self.events]
+        expected = [i for i, at in enumerate(stored) if datetime.datetime.fromisoformat(at) >= datetime.datetime.fromisoformat(stamp(start))]
+        for durable in ("", ', durable: "late"'):
+            with self.subTest(durable):
+                self.outputs.clear()
+                self.rules(OLD, start=f', start_time: "{stamp(start)}"{durable}')
+                run = Run(self)
+                self.wait_for_all()
+                run.stop()
+                self.assertEqual([row["id"] for row in self.rows("Seen")], expected)
+
     def test_a_restart_keeps_the_position_of_an_empty_stream(self):
         self.rules(OLD)
         run = Run(self, "--state-dir", "state")
