@@ -87,7 +87,7 @@ class StreamSource {
   struct Consumer {
     std::string stream, filter, durable;
     bool begins_at_end = false, is_new = true;
-    std::int64_t start_ms = 0;  // of `start_time`; 0: there is none
+    std::int64_t start_ms = 0;               // of `start_time`; 0: there is none
     std::uint64_t last_before_creation = 0;  // sequence in the stream, if this source created the consumer by time
     std::uint64_t last = 0;  // sequence in the stream that was taken
     std::string name = {};   // that the server knows it by
@@ -170,7 +170,8 @@ class StreamSource {
     consumer.first = first;
     jsStreamInfo_Destroy(info);
     if (consumer.durable.empty() && !consumer.starts_by_time()) find_place(consumer, first, last, taker);
-    if (const natsStatus status = make_consumer(consumer, last, error); status != NATS_OK) return refused(consumer, status, error);
+    if (const natsStatus status = make_consumer(consumer, last, error); status != NATS_OK)
+      return refused(consumer, status, error);
     if (consumer.durable.empty() && consumer.starts_by_time()) report_start(consumer, taker);
     if (consumer.is_pushed) {
       static_cast<void>(lost(NATS_OK));
@@ -219,7 +220,8 @@ class StreamSource {
   }
   void report_skipped(const Consumer& consumer, const Taker& taker) const {
     if (is_history_)
-      taker.take({}, std::string(client::older_messages_part) + consumer.part(), std::string(client::older_messages_skipped));
+      taker.take({}, std::string(client::older_messages_part) + consumer.part(),
+                 std::string(client::older_messages_skipped));
     taker.take({}, consumer.part(), std::to_string(consumer.last));
   }
   static void tell_removed(const Consumer& consumer, std::uint64_t next, const Taker& taker) {
