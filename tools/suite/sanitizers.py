@@ -1,6 +1,7 @@
 """A sanitizer's report fails the test that caused it, even if the test does not notice the process that wrote it."""
 from __future__ import annotations
 
+import os
 import pathlib
 import re
 import shutil
@@ -27,7 +28,7 @@ def reports(directory: pathlib.Path, test: str) -> list[pathlib.Path]:
 
 def symbolize(report: pathlib.Path) -> None:
     """Puts the function and its source line before each address. Without a symbolizer, the report stays as it is."""
-    text, symbolizer = report.read_text(errors="replace"), shutil.which("llvm-symbolizer-19")
+    text, symbolizer = report.read_text(errors="replace"), shutil.which(os.environ.get("LLVM_SYMBOLIZER_PATH", "llvm-symbolizer"))
     if symbolizer is None or "ThreadSanitizer" not in text:
         return
     queries = "".join(f'"{module}" {offset}\n' for module, offset in ADDRESS.findall(text))

@@ -8,6 +8,7 @@ sanitized_suite() {
   require build clients test clang
   gate_tools
   build "$1" product test_drivers
+  export LLVM_SYMBOLIZER_PATH=/usr/bin/llvm-symbolizer-$clang
   suite "$1" --tier $tier --kinds unit,programs,fuzzers,scenarios,integration --variant "$2" --slowdown 5 "${@:3}"
 }
 
