@@ -2,6 +2,7 @@
 
 usage: data_path_test.py PROGRAM
 """
+import contextlib
 import importlib.util
 import json
 import os
@@ -77,7 +78,16 @@ class WithoutLeader(DataPath):
             while time.monotonic() < end:
                 progress()
             cluster.thaw(leader)
-        self.assertEqual(served(successor), 0)
+        counts = []
+
+        def has_answered() -> bool:
+            # A busy host can cause another election, and a coordinator closes its port while it changes roles.
+            with contextlib.suppress(OSError):
+                counts.append(served(successor))
+            return bool(counts)
+
+        cluster.wait(has_answered, "the metrics of the successor")
+        self.assertEqual(counts, [0])
         self.assertEqual({each.name: served(each) - before[each.name] for each in workers}, sent)
         cluster.wait(lambda: cluster.placement()["events_processed"] == sum(sent.values()), "each event to count once")
 
