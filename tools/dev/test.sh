@@ -36,4 +36,4 @@ phase product 60 '{ require test tidy wheel node java go; gate_tools_except_helm
 phase console 10 'helm_tool >&2 | { ./dev console --build && ./dev sbom && build ci test_drivers; }'
 phase python 10 python_package
 phase tidy 45 './dev tidy'
-phase tests 75 "suite ci --tier gate --phases '$phases'"
+phase tests 45 "suite ci --tier gate --phases '$phases'"
