@@ -4,6 +4,7 @@
 #include <cstdlib>
 #include <utility>
 
+#include "base/time.h"
 #include "client/nats_subject.h"
 #include "client/start_time.h"
 
@@ -17,7 +18,7 @@ namespace {
 using Clock = std::chrono::steady_clock;
 using JetStream = Handle<jsCtx, &jsCtx_Destroy>;
 
-constexpr std::int64_t ns_per_second = 1'000'000'000, ns_per_millisecond = 1'000'000;
+constexpr std::int64_t ns_per_second = 1'000'000'000;
 constexpr std::chrono::seconds request_life{5}, patience{5};
 constexpr std::int64_t portion_first = 64, portion_max = 2000, portion_bytes = 4 << 20;
 constexpr std::chrono::milliseconds backlog_check_interval{250};
@@ -118,7 +119,7 @@ class StreamSource {
     [[nodiscard]] bool starts_by_time() const { return start_ms > 0 && (is_new || !durable.empty()); }
     /// Such a message is delivered because encodable_ms() rounds down.
     [[nodiscard]] bool precedes_start(const JetStreamMark& mark) const {
-      return mark.sequence <= last_before_creation && mark.time < start_ms * ns_per_millisecond;
+      return mark.sequence <= last_before_creation && mark.time < start_ms * ns_per_ms;
     }
     [[nodiscard]] bool has_queued() const {
       std::uint64_t count = 0;
@@ -263,7 +264,7 @@ class StreamSource {
     }
     if (consumer.starts_by_time()) {
       config.DeliverPolicy = js_DeliverByStartTime;
-      config.OptStartTime = encodable_ms(consumer.start_ms) * ns_per_millisecond;
+      config.OptStartTime = encodable_ms(consumer.start_ms) * ns_per_ms;
       consumer.last_before_creation = last;
     }
     const auto add = [&] { return js_AddConsumer(&info, streams_.get(), consumer.stream.c_str(), &config, nullptr, &error); };
