@@ -50,7 +50,6 @@ class AlertFile final : public cluster::Replica {
   /// An empty folder: in memory. `tell` gets sentences for the operator.
   AlertFile(std::string folder, std::function<void(const std::string& sentence)> tell)
       : folder_(std::move(folder)), tell_(std::move(tell)) {}
-  virtual ~AlertFile() = default;
 
   [[nodiscard]] Result<void> change(const AlertChange& change);
   /// Adds to `change` what has to go by its limits, and what the directory does not have.

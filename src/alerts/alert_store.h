@@ -38,7 +38,6 @@ class AlertStore final : public hosting::AlertOutlet {
   };
   /// Both outlive it.
   AlertStore(const tenancy::Directory& directory, Clock& clock, Options options);
-  virtual ~AlertStore() = default;
   /// Loads the silences. Called before any pipeline runs; links to alerts begin with `server_url`.
   void start(std::string server_url);
 

@@ -20,7 +20,6 @@ namespace {
 class ManualStore final : public AlertOutlet {
  public:
   explicit ManualStore(const AlertQueue::Limits& limits) : queue_(limits) {}
-  virtual ~ManualStore() = default;
 
   void add(Alerts alerts) override { queue_.add(std::move(alerts)); }
   void flush() override {}

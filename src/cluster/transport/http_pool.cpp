@@ -58,7 +58,6 @@ class HttpPool::Work final : public std::enable_shared_from_this<Work> {
           url(std::move(given_url)),
           timer(pool.loop_),
           client(pool.loop_, server, std::chrono::hours(1), *this) {}
-    virtual ~Line() = default;
 
     void progressed(const net::HttpResponse& /*response*/, std::string& body) override {
       if (body.size() > pool_answer_bytes_max)

@@ -35,7 +35,7 @@ class NatsClient final : net::Connection::Events {
   /// `loop` outlives it. `inbox`: a word that no other client has.
   NatsClient(net::Loop& loop, std::vector<NatsServer> servers, std::string inbox);
   /// Requests that are under way fail.
-  virtual ~NatsClient();
+  ~NatsClient();
   NatsClient(const NatsClient&) = delete;
   NatsClient& operator=(const NatsClient&) = delete;
 

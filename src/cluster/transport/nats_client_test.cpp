@@ -10,7 +10,6 @@ namespace {
 
 /// Greets its first client with PONG instead of INFO, and records what that client sends.
 struct EarlyPongServer final : net::Connection::Events {
-  virtual ~EarlyPongServer() = default;
   void opened() override {}
   std::size_t received(std::string_view bytes) override {
     input += bytes;

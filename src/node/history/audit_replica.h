@@ -11,7 +11,6 @@ namespace varpulis::node {
 class AuditReplica final : public cluster::Replica {
  public:
   explicit AuditReplica(std::string folder) : folder_(std::move(folder)) {}
-  virtual ~AuditReplica() = default;
 
   [[nodiscard]] static std::string record_of(const std::vector<tenancy::AuditEntry>& entries);
   [[nodiscard]] Result<tenancy::AuditPage> read(const tenancy::AuditFilter& filter, std::size_t entries_max,

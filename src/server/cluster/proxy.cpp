@@ -29,7 +29,6 @@ class Proxy::Line final : public net::HttpClient::Events {
  public:
   Line(Proxy& proxy, const net::Address& coordinator)
       : proxy_(proxy), client_(proxy.loop_, coordinator, proxy_patience, *this) {}
-  virtual ~Line() = default;
 
   void send(std::uint64_t number, std::string request) {
     number_ = number;
@@ -85,7 +84,6 @@ class Proxy::Socket final : public net::WebSocket::Events {
         protocol_(std::move(protocol)),
         plain_(std::move(plain)),
         socket_(proxy.loop_, coordinator, target, headers, socket_patience, *this) {}
-  virtual ~Socket() = default;
 
   /// False: the coordinator does not keep up.
   [[nodiscard]] bool send(std::string_view text) {

@@ -26,7 +26,6 @@ struct Peer::Work final : net::HttpClient::Events {
         address(std::move(given_address)),
         url(std::move(given_url)),
         credential(std::move(given_credential)) {}
-  virtual ~Work() = default;
 
   void progressed(const net::HttpResponse& /*response*/, std::string& body) override {
     if (body.size() > peer_answer_bytes_max)
