@@ -27,10 +27,10 @@ SECRET = "a secret: 100%"
 
 class Provider(Server):
     ready = "listening"
+    account = staticmethod(dict)  # Node may be installed in the home directory of the test's user
 
     def prepare(self) -> None:
-        # Its own copy: the account under which it runs may not be allowed to read ours.
-        shutil.copytree(MODULES, pathlib.Path(self.home.name, "node_modules"))
+        pathlib.Path(self.home.name, "node_modules").symlink_to(MODULES)
         shutil.copy(HERE / "provider.mjs", self.home.name)
 
     def command(self) -> list[str]:
