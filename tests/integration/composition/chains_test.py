@@ -64,6 +64,8 @@ class Chains(Program):
         survey = Survey()
         for seed in seeds:
             survey.run(seed, [name for name in CHECKS if seed % LIVE.get(name, 1) == 0])
+            if len(survey.failures) >= 100:  # a broken program would otherwise take the whole run to fail
+                break
         self.assert_passes(survey)
         if not chosen:
             self.assert_all_applied(survey, CHECKS)
