@@ -17,7 +17,8 @@ test('results, alerts, streams and numbers of an engine with a key', async (cont
   context.after(async () => {
     if (engine.kill()) await once(engine, 'exit');
   });
-  const [greeting] = (await once(engine.stdout, 'data')) as [Buffer];
+  const [greeting] = (await Promise.race([once(engine.stdout, 'data'), once(engine.stdout, 'end')])) as [Buffer?];
+  assert.ok(greeting, 'the server exited before it printed its address');
   const port = Number(/serves at http:\/\/127\.0\.0\.1:(\d+)/.exec(String(greeting))?.[1]);
   const address: Address = { host: '127.0.0.1', port, key };
 
