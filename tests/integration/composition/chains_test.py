@@ -65,6 +65,7 @@ class Chains(Program):
         for seed in seeds:
             survey.run(seed, [name for name in CHECKS if seed % LIVE.get(name, 1) == 0])
             if len(survey.failures) >= 100:  # a broken program would otherwise take the whole run to fail
+                print(f"stopped after seed {seed} with {len(survey.failures)} failures; the later seeds have not run")
                 break
         self.assert_passes(survey)
         if not chosen:
