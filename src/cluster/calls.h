@@ -33,6 +33,7 @@ struct RestartCall {
 struct ProbeCall {
   static constexpr std::string_view name = "probe";
   using Answer = Nothing;
+  bool is_retry = false;  // the leader got no response to the previous probe on this path
 };
 /// Forwards a call to a worker that the leader cannot reach directly.
 struct ForwardCall {
@@ -68,7 +69,7 @@ auto members(Wire /*wire*/, A<TakeCall> auto& of) {
 }
 auto members(Wire /*wire*/, A<CountLettersCall> auto& of) { return std::tie(of.programs); }
 auto members(Wire /*wire*/, A<RestartCall> auto& of) { return std::tie(of.is_dry_run); }
-auto members(Wire /*wire*/, A<ProbeCall> auto& /*of*/) { return std::tie(); }
+auto members(Wire /*wire*/, A<ProbeCall> auto& of) { return std::tie(of.is_retry); }
 auto members(Wire /*wire*/, A<ForwardCall> auto& of) { return std::tie(of.target, of.call, of.bytes); }
 auto members(Wire /*wire*/, A<RelayedResults> auto& of) { return std::tie(of.owner, of.results); }
 

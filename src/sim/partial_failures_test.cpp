@@ -14,6 +14,23 @@ TEST(PartialFailures, an_outage_raises_no_absence_alert) {
   });
 }
 
+// Probes reach the worker and heartbeats go through a standby, but the leader gets no response and holds the events.
+TEST(PartialFailures, lost_responses_raise_no_absence_alert) {
+  const testing::Scenario scenario{
+      .rule = Rule::outages_hold_timers, .violation = "false absence alert", .coordinators = 3};
+  testing::expect_rule_to_matter(scenario, [](testing::Story& story) {
+    story.cluster.crash(story.second, false);  // it would forward the events
+    story.cluster.run_for(10 * ns_per_s);
+    story.cluster.open_shop(false);
+    story.cluster.run_for(22 * ns_per_s);  // the next three orders are paid, so an alert for any of them is false
+    const std::string leader = story.cluster.leading();
+    story.cluster.site().network.cut(story.first, leader);
+    story.cluster.run_for(120 * ns_per_s);
+    story.cluster.site().network.mend(story.first, leader);
+    story.cluster.run_for(10 * ns_per_s);
+  });
+}
+
 TEST(PartialFailures, a_worker_behind_a_cut_link_is_reached_through_another_one) {
   for (const bool is_one_way : {false, true}) {
     testing::Story story({}, false, true, {.workers = 2, .coordinators = 3});

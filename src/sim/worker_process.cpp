@@ -185,9 +185,11 @@ void WorkerProcess::serve(std::string_view name, std::string_view bytes, const c
     cluster::serve_call<cluster::PullCall>(
         bytes, answer, [this](cluster::PullCall call, const auto& done) { agent_->pull(std::move(call), done); });
   } else if (name == cluster::ProbeCall::name) {
-    // hosting::Host has a watch of its own for the disk.
-    if (!folder_.is_full) agent_->note_probe();
-    answer({});
+    cluster::serve_call<cluster::ProbeCall>(bytes, answer, [this](const cluster::ProbeCall& call, const auto& done) {
+      // hosting::Host has a watch of its own for the disk.
+      if (!folder_.is_full) agent_->note_probe(call);
+      done(cluster::Nothing());
+    });
   } else if (name == cluster::ForwardCall::name) {
     site_.world.count("calls forwarded by a worker");
     cluster::serve_call<cluster::ForwardCall>(bytes, answer, [this](cluster::ForwardCall call, const auto& done) {

@@ -63,7 +63,7 @@ void WorkerPaths::probe(const View& view) {
   std::erase_if(workers_, [&probed](const auto& each) { return !probed.contains(each.first); });
   lock.unlock();
   for (const Probe& each : probes) {
-    send_via(each.via, each.target, ProbeCall::name, wire_bytes(ProbeCall()),
+    send_via(each.via, each.target, ProbeCall::name, wire_bytes(ProbeCall{.is_retry = each.is_retry}),
              [this, each](const Result<std::string>& answer) { note_answer(each, answer); });
   }
 }
@@ -72,20 +72,23 @@ void WorkerPaths::plan_probes(const Endpoint& endpoint, const View& view, std::v
   const std::int64_t now = scheduler_.now();
   Worker& worker = workers_[endpoint.url];
   if (worker.endpoint != endpoint) worker = {.endpoint = endpoint};
-  if (now >= worker.direct.due) probes.push_back({.number = begin_probe(worker.direct), .target = endpoint});
+  if (now >= worker.direct.due) probes.push_back(begin_probe(worker, std::nullopt));
 
   const bool is_down = now - worker.direct.unanswered_since.value_or(now) >= probe_timeout;
   if (!is_down || now < worker.forwarded.due) return;
   if (worker.via && worker.forwarded.unanswered_since) worker.via.reset();
   if (auto via = worker.via ? worker.via : forwarding_candidate(view, endpoint, worker.candidates_tried))
-    probes.push_back({.number = begin_probe(worker.forwarded), .target = endpoint, .via = std::move(via)});
+    probes.push_back(begin_probe(worker, std::move(via)));
 }
 
-std::uint64_t WorkerPaths::begin_probe(Probes& probes) {
+WorkerPaths::Probe WorkerPaths::begin_probe(Worker& worker, std::optional<Endpoint> via) {
   const std::int64_t now = scheduler_.now();
+  Probes& probes = via ? worker.forwarded : worker.direct;
+  const bool is_retry = probes.unanswered_since.has_value();
   probes.due = now + probe_timeout;
   probes.unanswered_since = probes.unanswered_since.value_or(now);
-  return probes.pending = ++probes_;
+  probes.pending = ++probes_;
+  return {.number = probes.pending, .target = worker.endpoint, .via = std::move(via), .is_retry = is_retry};
 }
 
 void WorkerPaths::note_answer(const Probe& probe, const Result<std::string>& answer) {

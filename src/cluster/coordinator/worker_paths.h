@@ -45,10 +45,11 @@ class WorkerPaths final : public Link {
     std::uint64_t number = 0;
     Endpoint target;
     std::optional<Endpoint> via = {};
+    bool is_retry = false;  // as in ProbeCall
   };
 
   void plan_probes(const Endpoint& endpoint, const View& view, std::vector<Probe>& probes) VARPULIS_REQUIRES(mutex_);
-  [[nodiscard]] std::uint64_t begin_probe(Probes& probes) VARPULIS_REQUIRES(mutex_);
+  [[nodiscard]] Probe begin_probe(Worker& worker, std::optional<Endpoint> via) VARPULIS_REQUIRES(mutex_);
   void note_answer(const Probe& probe, const Result<std::string>& answer);
   void send_via(const std::optional<Endpoint>& via, const Endpoint& worker, std::string_view name, std::string bytes,
                 Done<std::string> done);

@@ -21,7 +21,7 @@ Agent::Agent(const WorkerParts& parts, Uplink& uplink, Options options)
       term_(parts.ledger.contents().term) {}
 
 void Agent::start() {
-  if (options_.welcome.sends_probes) note_probe();
+  if (options_.welcome.sends_probes) note_probe({});
   parts_.scheduler.spawn([this] { keep_reporting(); });
   parts_.scheduler.spawn([this] { keep_listening(); });
 }
@@ -64,9 +64,10 @@ void Agent::pull(PullCall call, const Done<PullCall::Answer>& done) const {
              "the pipeline as running"));
 }
 
-/// A worker whose heartbeats fail may hold an outdated generation, to which the leader sends no events.
-void Agent::note_probe() {
-  if (trouble().empty()) options_.leader_watch.confirm(parts_.scheduler.now());
+/// The leader sends no events to a worker whose responses are lost, nor to an outdated generation, which a worker may
+/// hold while its heartbeats fail.
+void Agent::note_probe(const ProbeCall& probe) {
+  if (!probe.is_retry && trouble().empty()) options_.leader_watch.confirm(parts_.scheduler.now());
 }
 
 bool Agent::takes_events(const std::string& program) const {

@@ -24,7 +24,7 @@ class Agent {
     std::function<void(const StorageAccess& access)> take_storage = nullptr;
     /// A backup has been restored, after which its welcome does not hold: it takes no workload any more.
     std::function<void()> restored = nullptr;
-    live::InputWatch& leader_watch;  // is confirmed by each probe, and outlives the agent
+    live::InputWatch& leader_watch;  // is confirmed by probes, and outlives the agent
   };
   /// `parts` and `uplink` outlive it, and it outlives the threads of the scheduler.
   Agent(const WorkerParts& parts, Uplink& uplink, Options options);
@@ -39,7 +39,7 @@ class Agent {
   void release();
 
   void pull(PullCall call, const Done<PullCall::Answer>& done) const;
-  void note_probe();
+  void note_probe(const ProbeCall& probe);
   /// For calls to other workers.
   [[nodiscard]] Link& link() const { return parts_.link; }
   [[nodiscard]] bool takes_events(const std::string& program) const;

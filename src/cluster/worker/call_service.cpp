@@ -66,8 +66,8 @@ void answer_call(const CallService& service, const RenewRowNumbersCall& call, co
   const Result<void> renewed = service.worker.renew_row_numbers(call.program);
   done(renewed ? Result<Nothing>(Nothing()) : renewed.error());
 }
-void answer_call(const CallService& service, const ProbeCall& /*call*/, const Done<ProbeCall::Answer>& done) {
-  service.agent.note_probe();
+void answer_call(const CallService& service, const ProbeCall& call, const Done<ProbeCall::Answer>& done) {
+  service.agent.note_probe(call);
   done(Nothing());
 }
 void answer_call(const CallService& service, ForwardCall call, const Done<ForwardCall::Answer>& done) {
