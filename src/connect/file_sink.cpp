@@ -1,6 +1,5 @@
 #include "connect/file_sink.h"
 
-#include <charconv>
 #include <filesystem>
 
 #include <deque>
@@ -8,12 +7,13 @@
 #include "base/hinted_message.h"
 #include "base/time.h"
 #include "connect/csv_table.h"
+#include "connect/file_contents.h"
+#include "connect/file_position.h"
 #include "connect/loaded_lookup.h"
 #include "connect/open_file.h"
 #include "connect/rotation.h"
 #include "connect/row_format.h"
 #include "connect/table_file_sink.h"
-#include "data/xxh3.h"
 #include "os/file_system.h"
 #include "os/path.h"
 
@@ -23,111 +23,10 @@ namespace {
 using catalog::SinkAnswer;
 using catalog::SinkRecords;
 
-/// Days since 1970, of the rows' time.
-constexpr std::int64_t no_day = INT64_MIN;
-std::int64_t day_of(EventTime time) { return time.ns / ns_per_day - (time.ns % ns_per_day < 0 ? 1 : 0); }
-std::string day_text(std::int64_t day) { return format_time(EventTime{day * ns_per_day}).substr(0, 10); }
-std::int64_t read_day(std::string_view text) {
-  const std::optional<EventTime> time = parse_time(text);
-  return time ? day_of(*time) : no_day;
-}
-
-/// A place in a file: its length there, and the hash of what stands before it, by which the file is known again.
-struct Place {
-  static constexpr std::string_view version = "1 ";
-  static constexpr std::uint64_t hashed_bytes_max = 4096;
-  static constexpr std::string_view shared = " shared";
-  /// The same for a file that is put aside now and then: in front stand the day of its last row, and the newest one that was put aside.
-  static constexpr std::string_view version_of_rotated = "2 ";
-  std::uint64_t length = 0, hash = 0;
-  bool is_shared = false;  // others write to the file, too
-  bool is_rotated = false;
-  std::int64_t day = no_day;
-  std::optional<PutAside> newest;
-
-  [[nodiscard]] std::string text() const {
-    const std::string rotated = is_rotated ? fmt::format("{}{} {} ", version_of_rotated, day == no_day ? "-" : day_text(day), newest ? newest->text() : "-") : std::string();
-    return fmt::format("{}{}{} {:016x}{}", rotated, version, length, hash, is_shared ? shared : "");
-  }
-  [[nodiscard]] static std::optional<Place> read(std::string_view text) {
-    if (text.starts_with(version_of_rotated)) {
-      text.remove_prefix(version_of_rotated.size());
-      const std::size_t day_end = text.find(' '), newest_end = text.find(' ', day_end + 1);
-      if (day_end == std::string_view::npos || newest_end == std::string_view::npos) return std::nullopt;
-      std::optional<Place> place = read(text.substr(newest_end + 1));
-      const std::string_view newest = text.substr(day_end + 1, newest_end - day_end - 1);
-      if (!place || place->is_rotated) return std::nullopt;
-      place->is_rotated = true;
-      place->day = read_day(text.substr(0, day_end));
-      place->newest = PutAside::read(newest);
-      if (!place->newest && newest != "-") return std::nullopt;
-      return place;
-    }
-    if (!text.starts_with(version)) return std::nullopt;
-    const char* const begin = text.data() + version.size();
-    Place place;
-    place.is_shared = text.ends_with(shared);
-    const char* const end = text.data() + text.size() - (place.is_shared ? shared.size() : 0);
-    const std::from_chars_result length = std::from_chars(begin, end, place.length);
-    if (length.ec != std::errc() || length.ptr == end || *length.ptr != ' ') return std::nullopt;
-    if (const auto hash = std::from_chars(length.ptr + 1, end, place.hash, 16); hash.ec != std::errc() || hash.ptr != end) return std::nullopt;
-    return place;
-  }
-};
-
 os::Attempt<os::File> open_to_append(const std::string& path, bool follows_links) {
   return os::File::open(
       path,
       {.access = os::Access::write, .create = os::Create::if_missing, .appends = true, .follows_links = follows_links});
-}
-
-/// Up to `size` bytes at `offset`; fewer where the file ends.
-Result<std::string> bytes_at(const os::File& file, std::uint64_t offset, std::uint64_t size) {
-  std::string bytes(size, '\0');
-  const auto [got, error] = file.read_at(offset, bytes);
-  if (error) return Error(ErrorCode::io, error.message());
-  bytes.resize(got);
-  return bytes;
-}
-
-/// Whether a sink could have written the line, or, where it is cut off, begun to.
-bool is_own(std::string_view line, bool is_cut_off) {
-  static constexpr std::string_view begins[] = {R"({"event_type": ")", R"({"_event_type": ")"};
-  return std::ranges::any_of(begins, [&](std::string_view begin) { return line.starts_with(begin) || (is_cut_off && begin.starts_with(line)); });
-}
-
-/// What tells the day of the last row.
-Result<std::string> end_of(const os::File& file, std::uint64_t length) {
-  constexpr std::uint64_t telling_bytes = std::uint64_t{64} << 10U;
-  const std::uint64_t size = std::min(length, telling_bytes);
-  return bytes_at(file, length - size, size);
-}
-
-/// The newest of the times that stand in a file's rows, if its last row has one.
-std::int64_t last_day(const os::File& file, std::uint64_t length) {
-  const Result<std::string> end = end_of(file, length);
-  if (!end || end->size() < 2) return no_day;
-  const std::size_t line = end->rfind('\n', end->size() - 2) + 1;  // 0 where there is none
-  constexpr std::string_view name = "timestamp\": \"";
-  const std::size_t time = end->find(name, line);
-  return time == std::string::npos ? no_day : read_day(std::string_view(*end).substr(time + name.size(), 10));
-}
-
-/// The same of a table.
-std::int64_t last_day_of_table(const os::File& file, std::uint64_t length) {
-  const Result<std::string> end = end_of(file, length);
-  if (!end) return no_day;
-  // A line that begins within a text is passed over: its second cell is no time, or hardly ever.
-  for (std::size_t line_end = end->size(); line_end > 1;) {
-    const std::size_t line = end->rfind('\n', line_end - 2) + 1;
-    std::string_view text = std::string_view(*end).substr(line, line_end - line);
-    CsvRows rows;
-    if (rows.next(text) && rows.cells().size() > 2) {
-      if (const std::int64_t day = read_day(rows.cells()[1].substr(0, 10)); day != no_day) return day;
-    }
-    line_end = line;
-  }
-  return no_day;
 }
 
 class FileSink final : public catalog::Sink {
@@ -147,7 +46,7 @@ class FileSink final : public catalog::Sink {
   /// Whether the rows of a table can go to this file. What was cut off when an earlier run ended may still be taken back.
   [[nodiscard]] Result<void> check_header() const {
     if (!options_.is_table || !readable_.is_open()) return {};
-    const Result<std::string> begin = bytes_at(readable_, 0, header_bytes_max);
+    const Result<std::string> begin = bytes_at(readable_, 0, csv_header_bytes_max);
     CsvRows rows;
     std::string_view text = begin ? std::string_view(*begin) : std::string_view();
     return !rows.next(text) || rows.cells().back() == CsvTable::more ? Result<void>() : no_table();
@@ -186,7 +85,7 @@ class FileSink final : public catalog::Sink {
 
   Result<std::string> place() override {
     if (!readable_.is_open()) return std::string();
-    VARPULIS_TRY(Place place, end_of_file());
+    VARPULIS_TRY(FilePosition place, end_of_file());
     is_shared_ = is_shared_ || place.length > length_;
     length_ = place.length;  // shorter: it was emptied by a log rotation that copied it
     place.is_shared = is_shared_;
@@ -204,11 +103,11 @@ class FileSink final : public catalog::Sink {
   }
 
   Result<void> go_back(std::string_view text) override {
-    const std::optional<Place> place = Place::read(text);
+    const std::optional<FilePosition> place = FilePosition::read(text);
     if (!place) return refused("a newer release wrote the checkpoint", "use that release");
     if (!readable_.is_open()) return refused("the file is not readable", "grant read permission");
     if (place->is_rotated) VARPULIS_CHECK(bring_back(*place));
-    VARPULIS_TRY(const Place end, end_of_file());
+    VARPULIS_TRY(const FilePosition end, end_of_file());
     if (end.length < place->length) {
       return refused(fmt::format("the file shrank from {} to {} bytes", place->length, end.length),
                      "restore the original file");
@@ -226,7 +125,7 @@ class FileSink final : public catalog::Sink {
   }
 
   bool still_has(std::string_view text) override {
-    const std::optional<Place> place = Place::read(text);
+    const std::optional<FilePosition> place = FilePosition::read(text);
     if (!place || !readable_.is_open()) return false;
     const std::vector<PutAside> later = put_aside_since(*place);
     const os::File aside = later.empty() ? os::File() : open_to_read(files_.path_of(later.front()));
@@ -240,8 +139,6 @@ class FileSink final : public catalog::Sink {
   [[nodiscard]] os::File open_to_read(const std::string& path) const {
     return os::File::open(path, {.follows_links = follows_links()}).value;
   }
-
-  static constexpr std::uint64_t header_bytes_max = 1U << 20U;
 
   [[nodiscard]] Error no_table() const {
     return failed(
@@ -259,7 +156,7 @@ class FileSink final : public catalog::Sink {
     if (!readable_.is_open())
       return failed(
           "the file is not empty and its CSV header is not readable. Hint: grant read permission, or change `path`");
-    const Result<std::string> begin = bytes_at(readable_, 0, header_bytes_max);
+    const Result<std::string> begin = bytes_at(readable_, 0, csv_header_bytes_max);
     has_columns_ = begin && table_.go_on_with(*begin);
     return has_columns_ ? Result<void>() : no_table();
   }
@@ -278,7 +175,7 @@ class FileSink final : public catalog::Sink {
     has_columns_ = false;
   }
   [[nodiscard]] std::int64_t last_day_of(std::uint64_t length) const {
-    return options_.is_table ? last_day_of_table(readable_, length) : last_day(readable_, length);
+    return options_.is_table ? last_day_of_csv(readable_, length) : last_day_of_json(readable_, length);
   }
 
   [[nodiscard]] Result<void> append(std::string_view bytes) {
@@ -404,7 +301,7 @@ class FileSink final : public catalog::Sink {
   }
 
   /// Those that were put aside after the place.
-  [[nodiscard]] std::vector<PutAside> put_aside_since(const Place& place) const {
+  [[nodiscard]] std::vector<PutAside> put_aside_since(const FilePosition& place) const {
     std::vector<PutAside> files;
     if (place.is_rotated) files = files_.list();
     std::erase_if(files, [&](const PutAside& file) { return place.newest && file <= *place.newest; });
@@ -413,7 +310,7 @@ class FileSink final : public catalog::Sink {
 
   /// The file in which the place is gets its name again, and those that came after it go. After a kill meanwhile, the
   /// next run does the rest.
-  [[nodiscard]] Result<void> bring_back(const Place& place) {
+  [[nodiscard]] Result<void> bring_back(const FilePosition& place) {
     const std::vector<PutAside> later = put_aside_since(place);
     if (!later.empty()) {
       VARPULIS_CHECK(check_alone(place));
@@ -467,18 +364,13 @@ class FileSink final : public catalog::Sink {
                              "another `--state-dir` or `--checkpoint-dir`",
                              options_.path, why, remedy, remedy.empty() ? "" : ", or "));
   }
-  [[nodiscard]] Result<Place> end_of_file() const {
+  [[nodiscard]] Result<FilePosition> end_of_file() const {
     const auto [status, error] = file_.status();
     if (error) return failed(error.message());
-    return Place{.length = status.size, .newest = {}};
-  }
-  [[nodiscard]] static Result<std::uint64_t> hash_before(const os::File& file, std::uint64_t length) {
-    const std::uint64_t size = std::min(length, Place::hashed_bytes_max);
-    VARPULIS_TRY(const std::string bytes, bytes_at(file, length - size, size));
-    return XXH3_64bits(bytes.data(), bytes.size());
+    return FilePosition{.length = status.size};
   }
   /// Whether no other sink writes to the file. A lock for it is held afterwards.
-  [[nodiscard]] Result<void> check_alone(const Place& place) {
+  [[nodiscard]] Result<void> check_alone(const FilePosition& place) {
     const bool is_in_use = file_.try_lock(os::LockMode::exclusive) == std::errc::operation_would_block;
     if (is_in_use || place.is_shared)
       return refused("the file has other writers",
@@ -488,46 +380,9 @@ class FileSink final : public catalog::Sink {
   }
   /// Whether all lines from `begin` on are rows of this sink; the last one may be cut off.
   [[nodiscard]] Result<void> check_own(const os::File& file, std::uint64_t begin) const {
-    if (options_.is_table) return check_own_table(file, begin);
-    constexpr std::uint64_t piece_bytes = 1U << 20U;
-    std::string line;  // what the pieces before have of the current one, as far as it tells whose it is
-    for (std::uint64_t at = begin;;) {
-      Result<std::string> piece = bytes_at(file, at, piece_bytes);
-      if (!piece) return refused(piece.error().message());
-      if (piece->empty()) return is_own(line, true) ? Result<void>() : refused_line(line);
-      at += piece->size();
-      for (std::string_view rest = *piece; !rest.empty();) {
-        const std::size_t end = rest.find('\n');
-        constexpr std::size_t telling_bytes = 32;
-        if (line.size() < telling_bytes) line += rest.substr(0, std::min(end, telling_bytes));
-        if (end == std::string_view::npos) break;
-        if (!is_own(line, false)) return refused_line(line);
-        line.clear();
-        rest.remove_prefix(end + 1);
-      }
-    }
-  }
-  /// The same of a table: whether all rows from `begin` on have as many cells as its header.
-  [[nodiscard]] Result<void> check_own_table(const os::File& file, std::uint64_t begin) const {
-    constexpr std::uint64_t piece_bytes = 1U << 20U;
-    std::size_t columns = 0;
-    CsvRows rows;
-    for (std::uint64_t at = 0;;) {
-      Result<std::string> piece = bytes_at(file, at, at == 0 && begin > 0 ? header_bytes_max : piece_bytes);
-      if (!piece) return refused(piece.error().message());
-      std::string_view text = *piece;
-      if (text.empty()) return {};  // a row that was cut off, or none
-      at += text.size();
-      while (rows.next(text)) {
-        const bool is_own = columns == 0 ? rows.cells().back() == CsvTable::more : rows.cells().size() == columns;
-        if (!is_own) return refused_line(rows.cells().front());
-        columns = rows.cells().size();
-        if (begin == 0) continue;
-        // Behind the header the rows that count begin there.
-        at = std::exchange(begin, 0);
-        text = {};
-      }
-    }
+    const auto line = options_.is_table ? foreign_csv_line(file, begin) : foreign_json_line(file, begin);
+    if (!line) return refused(line.error().message());
+    return *line ? refused_line(**line) : Result<void>();
   }
   [[nodiscard]] Error refused_line(std::string_view line) const {
     return refused(line.empty() ? "the file contains an empty line that this pipeline did not write"

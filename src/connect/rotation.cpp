@@ -22,6 +22,15 @@ bool is_day(std::string_view text) {
 
 }  // namespace
 
+std::int64_t day_of(EventTime time) { return (time.ns / ns_per_day) - (time.ns % ns_per_day < 0 ? 1 : 0); }
+
+std::string day_text(std::int64_t day) { return format_time(EventTime{day * ns_per_day}).substr(0, 10); }
+
+std::int64_t read_day(std::string_view text) {
+  const std::optional<EventTime> time = parse_time(text);
+  return time ? day_of(*time) : no_day;
+}
+
 std::uint64_t rotation_bytes(std::string_view text) {
   std::uint64_t number = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);

@@ -9,9 +9,17 @@
 
 #include <fmt/format.h>
 
+#include "base/time.h"
 #include "catalog/lookup.h"
 
 namespace varpulis::connect {
+
+/// Days are counted from 1970, in UTC.
+inline constexpr std::int64_t no_day = INT64_MIN;
+[[nodiscard]] std::int64_t day_of(EventTime time);
+/// `2026-03-02`
+[[nodiscard]] std::string day_text(std::int64_t day);
+[[nodiscard]] std::int64_t read_day(std::string_view text);
 
 /// `100MB`, `500 kB`, `1GB`, `2G`; a KB is 1,024 bytes. 0: not a size.
 [[nodiscard]] std::uint64_t rotation_bytes(std::string_view text);
