@@ -44,8 +44,13 @@ struct TaskInput::Request {
   Request(live::PeerMarks before, std::uint32_t tasks, Done then)
       : marks(std::move(before)), responses(tasks), done(std::move(then)) {}
 
+  struct Addressee {
+    std::uint32_t task = 0;
+    std::uint64_t mark_failures = 0;  // MarkCalls::failures when the request began
+  };
+
   live::PeerMarks marks;
-  std::vector<std::uint32_t> addressed;  // the tasks that have a part
+  std::vector<Addressee> addressed;  // the tasks that have a part
   std::uint64_t broadcast = 0;
   PartResponses responses;
   Done done;
@@ -101,7 +106,7 @@ void TaskInput::begin(Request& request, const live::SplitRequest& split) {
   const MutexLock lock(mutex_);
   for (std::uint32_t task = 0; task < tasks_; ++task) {
     if (split.parts[task].elements.empty()) continue;
-    request.addressed.push_back(task);
+    request.addressed.push_back({.task = task, .mark_failures = mark_calls_[task].failures});
     ++mark_calls_[task].open_requests;
   }
 }
@@ -111,7 +116,12 @@ void TaskInput::finish(Request& request) {
   Result<Taken> response = combined_response(request.responses, request.broadcast);
   MutexLock lock(mutex_);
   if (response && !response->is_conflict) marks_.merge(request.marks);
-  for (const std::uint32_t task : request.addressed) --mark_calls_[task].open_requests;
+  for (const auto& [task, mark_failures] : request.addressed) {
+    MarkCalls& calls = mark_calls_[task];
+    --calls.open_requests;
+    // The merge counts the request's marks as delivered, and a repetition before it did not include them.
+    if (calls.failures != mark_failures) calls.has_failed = true;
+  }
   lock.unlock();
   std::exchange(request.done, nullptr)(std::move(response));
 }
@@ -140,8 +150,11 @@ void TaskInput::send_marks(std::uint32_t task, const std::vector<std::string_vie
   }
   send_(task, marks, {}, [own = shared_from_this(), task](const Result<Taken>& response) {
     const MutexLock lock(own->mutex_);
-    --own->mark_calls_[task].pending;
-    if (!response) own->mark_calls_[task].has_failed = true;
+    MarkCalls& calls = own->mark_calls_[task];
+    --calls.pending;
+    if (response) return;
+    ++calls.failures;
+    calls.has_failed = true;
   });
 }
 

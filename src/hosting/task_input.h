@@ -34,7 +34,8 @@ class TaskInput : public std::enable_shared_from_this<TaskInput> {
   struct MarkCalls {
     std::uint32_t pending = 0;
     std::uint32_t open_requests = 0;  // with a part for the task
-    bool has_failed = false;
+    std::uint64_t failures = 0;
+    bool has_failed = false;  // since the marks were last repeated
   };
 
   TaskInput(const plan::Plan& plan, std::uint32_t tasks, std::unique_ptr<live::RequestSplitter> splitter, Send send);

@@ -18,13 +18,15 @@ class TaskInputTest : public testing::Test {
     const engine::Compilation compiled = engine::compile(
         "main.vpl", "stream Lost = Start as s -> NOT Done where k == s.k .partition_by(k) .within(1m) .emit()",
         catalog_, {});
-    input_ = *TaskInput::open(*compiled.plan, tasks,
-                              [this](std::uint32_t task, const auto& elements, const auto& /*keys*/, const auto& done) {
-                                if (refusing_.contains(task)) return done(Error(ErrorCode::limit_exceeded, "full"));
-                                got_[task].insert(got_[task].end(), elements.begin(), elements.end());
-                                if (holds_responses_) held_.emplace_back(done);
-                                else done(Taken());
-                              });
+    input_ = *TaskInput::open(
+        *compiled.plan, tasks,
+        [this](std::uint32_t task, const auto& elements, const auto& /*keys*/, const auto& done) {
+          if (refusing_.contains(task) || (refuses_marks_ && std::ranges::all_of(elements, live::is_request_mark)))
+            return done(Error(ErrorCode::limit_exceeded, "full"));
+          got_[task].insert(got_[task].end(), elements.begin(), elements.end());
+          if (holds_responses_) held_.emplace_back(done);
+          else done(Taken());
+        });
   }
 
   static std::string start(int key, std::int64_t second) {
@@ -51,6 +53,7 @@ class TaskInputTest : public testing::Test {
 
   std::shared_ptr<TaskInput> input_;
   std::set<std::uint32_t> refusing_;
+  bool refuses_marks_ = false;  // calls without events
   bool holds_responses_ = false;
   std::vector<TaskInput::Done> held_;
   std::array<std::vector<std::string>, tasks> got_;
@@ -101,6 +104,20 @@ TEST_F(TaskInputTest, no_earlier_mark_follows_an_unanswered_request) {
   ASSERT_TRUE(take({start(1, now + 1)}));
   input_->send_marks();
   EXPECT_EQ(marks_at(now + 1), tasks - 1);
+}
+
+TEST_F(TaskInputTest, marks_that_fail_before_their_request_is_answered_are_sent_again) {
+  // After an event of a type that the plan does not read, each pause is announced to all tasks at once.
+  const std::string unread = fmt::format(R"({{"event_type": "Other", "timestamp": {}}})", now - 60);
+  const std::string event = start(1, now);
+  refuses_marks_ = holds_responses_ = true;
+  input_->take({unread, event}, {}, {now * ns_per_s}, [](const auto& /*response*/) {});
+  refuses_marks_ = holds_responses_ = false;
+  input_->send_marks();
+  ASSERT_LT(marks_at(now), tasks - 1);
+  for (const TaskInput::Done& done : held_) done(Taken());
+  input_->send_marks();
+  EXPECT_EQ(marks_at(now), tasks - 1);
 }
 
 TEST_F(TaskInputTest, a_clock_that_is_ahead_advances_no_task) {
