@@ -33,7 +33,8 @@ struct TaskWorkload {
     while (rows.empty()) {
       source = "connector O = other()\n";
       for (const char each : generator.program()) source += each == '\n' ? " .to(O)\n" : std::string(1, each);
-      if (plan::check_task_split(*plans().of(source), {})) rows = rows_of_one_engine();
+      // check_task_split() also accepts programs that run in the merging task alone.
+      if (!plan::task_split(*plans().of(source)).regions.empty()) rows = rows_of_one_engine();
     }
   }
 
