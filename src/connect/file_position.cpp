@@ -16,8 +16,9 @@ std::optional<FilePosition> read_plain_position(std::string_view text) {
   text.remove_prefix(plain_prefix.size());
   FilePosition position{.is_shared = text.ends_with(shared_suffix)};
   if (position.is_shared) text.remove_suffix(shared_suffix.size());
-  const char* const end = text.data() + text.size();
-  const std::from_chars_result length = std::from_chars(text.data(), end, position.length);
+  const char* const begin = text.data();
+  const char* const end = begin + text.size();
+  const std::from_chars_result length = std::from_chars(begin, end, position.length);
   if (length.ec != std::errc() || length.ptr == end || *length.ptr != ' ') return std::nullopt;
   const std::from_chars_result hash = std::from_chars(length.ptr + 1, end, position.hash, 16);
   if (hash.ec != std::errc() || hash.ptr != end) return std::nullopt;

@@ -12,7 +12,21 @@
 namespace varpulis::ops {
 namespace {
 
-using namespace catalog;
+using catalog::BoundOperator;
+using catalog::BudgetAccount;
+using catalog::Counter;
+using catalog::Deadline;
+using catalog::Effects;
+using catalog::Emitter;
+using catalog::Firing;
+using catalog::LogLevel;
+using catalog::MissingHistory;
+using catalog::Operator;
+using catalog::OperatorContext;
+using catalog::OperatorSpec;
+using catalog::order_of;
+using catalog::StateUsage;
+using catalog::TimeSteps;
 using ListKey = std::pair<std::uint32_t, std::uint32_t>;  // position, list
 
 class Collected final : public Emitter {
