@@ -176,7 +176,8 @@ class CsvSchemaReader {
     for (const CsvColumn& column : schema_.columns) {
       const auto number = plain_cell_number(column.name);
       const bool is_time = column.name.find(':') != std::string::npos && writer_.time({.text = column.name});
-      if (!is_time && !(number && !number->is_integer && !is_bare_exponent(column.name))) continue;
+      const bool is_fraction = number && !number->is_integer && !is_bare_exponent(column.name);
+      if (!is_time && !is_fraction) continue;
       faults_.misread(
           place_.line, topic,
           fmt::format(
