@@ -30,6 +30,7 @@ class PartitionedRun {
     cluster_.site().has_idle_clock = false;
     cluster_.run_for(3 * ns_per_s);
     world_.trace("operator", "{}", workload_.source);
+    if (!workload_.has_tasks) world_.count("programs without tasks");
     cluster_.deploy_unchecked(
         {.program = pipeline, .is_replicated = !world_.one_in(5), .writes_to_table = world_.one_in(2), .partitions = 4},
         workload_.source);
@@ -77,7 +78,9 @@ class PartitionedRun {
   void rescale(std::uint32_t count) {
     if (world_.one_in(2)) arm_fault();
     const auto is_rescaled = [this, count] {
-      if (const auto running = merging_task(); running && running->task_count() == count) return true;
+      const std::shared_ptr<ProgramRun> running = merging_task();
+      if (running && running->partitions() == count && running->task_count() == (workload_.has_tasks ? count : 0))
+        return true;
       if (cluster_.site().directory.programs.find(pipeline)->partitioning.count != count)
         cluster_.operate([this, count](Leader& leader) { leader.reload(pipeline, workload_.source, count); });
       return false;

@@ -45,6 +45,8 @@ class ProgramRun final : public std::enable_shared_from_this<ProgramRun> {
   [[nodiscard]] const hosting::Assignment& program() const { return program_; }
   /// That its sink lacks. It runs.
   [[nodiscard]] bool holds_rows() const { return instance_->is_held_up(); }
+  /// Of the running version.
+  [[nodiscard]] std::size_t partitions() const { return tasks_.count; }
   /// As the engine reports it.
   [[nodiscard]] std::size_t task_count() const { return task_count_; }
   void wake() { woken_->raise(); }

@@ -33,9 +33,9 @@ struct TaskWorkload {
     while (rows.empty()) {
       source = "connector O = other()\n";
       for (const char each : generator.program()) source += each == '\n' ? " .to(O)\n" : std::string(1, each);
-      // check_task_split() also accepts programs that run in the merging task alone.
-      if (!plan::task_split(*plans().of(source)).regions.empty()) rows = rows_of_one_engine();
+      if (plan::check_task_split(*plans().of(source), {})) rows = rows_of_one_engine();
     }
+    has_tasks = !plan::runs_in_merging_task_alone(*plans().of(source));
   }
 
   [[nodiscard]] std::vector<std::string> rows_of_one_engine() const {
@@ -50,6 +50,7 @@ struct TaskWorkload {
   std::string source;
   std::vector<engine::random_programs::Event> events;
   std::vector<std::string> rows;
+  bool has_tasks = false;  // false: the program runs in the merging task alone
 };
 
 }  // namespace varpulis::sim::testing
