@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <chrono>
 #include <cmath>
 
 #include <fmt/format.h>
@@ -221,14 +222,12 @@ std::optional<WrittenTime> TimeFormat::read(std::string_view text) const {
   }
   if (parts.is_evening) written.civil.hour = written.civil.hour % 12 + (*parts.is_evening ? 12 : 0);
   if (parts.day_of_year) {
-    CivilTime first = written.civil;
-    first.month = first.day = 1;
-    const auto start = event_time(first);
-    if (!start || !written.has_year) return std::nullopt;
-    const CivilTime day = civil_time({start->ns + (*parts.day_of_year - 1) * ns_per_day});
-    if (day.year != written.civil.year) return std::nullopt;
-    written.civil.month = day.month;
-    written.civil.day = day.day;
+    namespace chrono = std::chrono;
+    const chrono::year year(static_cast<int>(written.civil.year));
+    const chrono::year_month_day date(chrono::sys_days(year / 1 / 1) + chrono::days(*parts.day_of_year - 1));
+    if (!written.has_year || date.year() != year) return std::nullopt;
+    written.civil.month = static_cast<int>(static_cast<unsigned>(date.month()));
+    written.civil.day = static_cast<int>(static_cast<unsigned>(date.day()));
   }
   return written;
 }

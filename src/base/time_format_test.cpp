@@ -27,6 +27,13 @@ TEST(TimeFormat, reads_the_letters_of_strptime) {
   EXPECT_EQ(read("%Y%j", "2023366"), "none");
 }
 
+TEST(TimeFormat, reads_days_of_the_first_and_last_year) {
+  EXPECT_EQ(read("%Y%j", "1677264"), "none");
+  EXPECT_EQ(read("%Y%j", "1677265"), "1677-09-22T00:00:00Z");
+  EXPECT_EQ(read("%Y%j", "2262101"), "2262-04-11T00:00:00Z");
+  EXPECT_EQ(read("%Y%j", "2262366"), "none");
+}
+
 TEST(TimeFormat, reads_days_of_spreadsheets) {
   EXPECT_EQ(read("excel", "46083.375"), "2026-03-02T09:00:00Z");
   EXPECT_EQ(read("excel", "46083.3750115741"), "2026-03-02T09:00:01Z");
