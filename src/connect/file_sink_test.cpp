@@ -244,5 +244,14 @@ TEST(Rotation, takes_sizes_and_days) {
   for (const std::string_view wrong : {"100", "MB", "-1MB", "week", "1.5GB"}) EXPECT_FALSE(rules(wrong).ok()) << wrong;
 }
 
+TEST(Rotation, names_the_first_and_last_day) {
+  EXPECT_EQ(day_text(day_of(EventTime::min())), "1677-09-21");
+  EXPECT_EQ(day_text(day_of(EventTime::max())), "2262-04-11");
+  EXPECT_EQ(read_day("1677-09-21"), day_of(EventTime::min()));
+  EXPECT_EQ(read_day("2262-04-11"), day_of(EventTime::max()));
+  EXPECT_EQ(read_day("1969-12-31"), -1);
+  EXPECT_EQ(read_day("2262-04-12"), no_day);
+}
+
 }  // namespace
 }  // namespace varpulis::connect

@@ -24,10 +24,13 @@ bool is_day(std::string_view text) {
 
 std::int64_t day_of(EventTime time) { return (time.ns / ns_per_day) - (time.ns % ns_per_day < 0 ? 1 : 0); }
 
-std::string day_text(std::int64_t day) { return format_time(EventTime{day * ns_per_day}).substr(0, 10); }
+// Both use noon, because the first day of event time has no midnight.
+std::string day_text(std::int64_t day) {
+  return format_time(EventTime{(2 * day + 1) * (ns_per_day / 2)}).substr(0, day_size);
+}
 
 std::int64_t read_day(std::string_view text) {
-  const std::optional<EventTime> time = parse_time(text);
+  const std::optional<EventTime> time = parse_time(fmt::format("{}T12:00", text));
   return time ? day_of(*time) : no_day;
 }
 
