@@ -25,9 +25,15 @@ std::unique_ptr<catalog::Accumulator> make(std::string_view name, Value constant
   return descriptor->make(constants);
 }
 
+/// A regression needs two arguments. They differ, so that its line depends on the events.
+std::vector<Value> arguments_of(std::string_view name, const Value& event) {
+  if (!name.starts_with("regr_")) return {event};
+  return {event.is_number() ? Value::real(std::fabs(event.as_double())) : event, event};
+}
+
 Value aggregate(std::string_view name, const std::vector<Value>& events, const Value& constant = {}) {
   const auto accumulator = make(name, constant);
-  for (const Value& event : events) accumulator->add({&event, 1});
+  for (const Value& event : events) accumulator->add(arguments_of(name, event));
   return accumulator->result();
 }
 
@@ -209,8 +215,8 @@ TEST(Aggregates, continue_after_save_and_load_at_every_point) {
     const auto whole = make(descriptor->name, constant);
     auto restarted = make(descriptor->name, constant);
     for (const Value& event : events) {
-      whole->add({&event, 1});
-      restarted->add({&event, 1});
+      whole->add(arguments_of(descriptor->name, event));
+      restarted->add(arguments_of(descriptor->name, event));
       state::SnapshotWriter saved;
       restarted->save(saved);
       restarted = make(descriptor->name, constant);
@@ -232,10 +238,10 @@ TEST(Aggregates, start_anew_after_reset) {
     const Value constant = descriptor->name == "percentile" ? Value::real(0.3) : Value();
     const auto used = make(descriptor->name, constant);
     const std::string empty = show(used->result());
-    for (const Value& event : before) used->add({&event, 1});
+    for (const Value& event : before) used->add(arguments_of(descriptor->name, event));
     used->reset();
     EXPECT_EQ(show(used->result()), empty);
-    for (const Value& event : after) used->add({&event, 1});
+    for (const Value& event : after) used->add(arguments_of(descriptor->name, event));
     EXPECT_EQ(show(used->result()), show(aggregate(descriptor->name, after, constant)));
   }
 }
