@@ -41,9 +41,11 @@ std::optional<FilePosition> FilePosition::read(std::string_view text) {
   if (day_end == std::string_view::npos || newest_end == std::string_view::npos) return std::nullopt;
   std::optional<FilePosition> position = read_plain_position(text.substr(newest_end + 1));
   if (!position) return std::nullopt;
+  const std::string_view day = text.substr(0, day_end);
   const std::string_view newest_text = text.substr(day_end + 1, newest_end - day_end - 1);
   position->is_rotated = true;
-  position->day = read_day(text.substr(0, day_end));
+  position->day = read_day(day);
+  if (position->day == no_day && day != "-") return std::nullopt;
   position->newest = PutAside::read(newest_text);
   if (!position->newest && newest_text != "-") return std::nullopt;
   return position;

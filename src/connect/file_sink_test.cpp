@@ -6,6 +6,7 @@
 #include <gtest/gtest.h>
 #include <unistd.h>
 
+#include "connect/file_position.h"
 #include "connect/rotation.h"
 
 namespace varpulis::connect {
@@ -251,6 +252,15 @@ TEST(Rotation, names_the_first_and_last_day) {
   EXPECT_EQ(read_day("2262-04-11"), day_of(EventTime::max()));
   EXPECT_EQ(read_day("1969-12-31"), -1);
   EXPECT_EQ(read_day("2262-04-12"), no_day);
+}
+
+TEST(Rotation, rejects_a_position_with_an_invalid_day) {
+  const auto with_day = [](const std::string& day) {
+    return FilePosition::read("2 " + day + " - 1 67 9e3779b97f4a7c15");
+  };
+  EXPECT_EQ(with_day("1970-01-02").value().day, 1);
+  EXPECT_EQ(with_day("-").value().day, no_day);
+  for (const char* day : {"", "today", "2026-02-30", "2262-04-12"}) EXPECT_FALSE(with_day(day).has_value()) << day;
 }
 
 }  // namespace
