@@ -29,6 +29,7 @@ TEST(TimeFormat, reads_the_letters_of_strptime) {
 
 TEST(TimeFormat, reads_days_of_the_first_and_last_year) {
   EXPECT_EQ(read("%Y%j", "1677264"), "none");
+  EXPECT_EQ(read("%Y%j %H:%M", "1677264 12:00"), "1677-09-21T12:00:00Z");
   EXPECT_EQ(read("%Y%j", "1677265"), "1677-09-22T00:00:00Z");
   EXPECT_EQ(read("%Y%j", "2262101"), "2262-04-11T00:00:00Z");
   EXPECT_EQ(read("%Y%j", "2262366"), "none");
