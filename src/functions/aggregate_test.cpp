@@ -25,9 +25,9 @@ std::unique_ptr<catalog::Accumulator> make(std::string_view name, Value constant
   return descriptor->make(constants);
 }
 
-/// A regression needs two arguments. They differ, so that its line depends on the events.
+/// Two arguments differ, so that the line of a regression depends on the events.
 std::vector<Value> arguments_of(std::string_view name, const Value& event) {
-  if (!name.starts_with("regr_")) return {event};
+  if (!has_two_arguments(*builtins().aggregate(name))) return {event};
   return {event.is_number() ? Value::real(std::fabs(event.as_double())) : event, event};
 }
 

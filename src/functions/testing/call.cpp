@@ -1,5 +1,7 @@
 #include "functions/testing/call.h"
 
+#include <algorithm>
+
 #include <gtest/gtest.h>
 
 #include "data/text.h"
@@ -15,6 +17,10 @@ const catalog::Catalog& builtins() {
     return filled;
   }();
   return *catalog;
+}
+
+bool has_two_arguments(const AggregateDescriptor& descriptor) {
+  return std::ranges::count(descriptor.parameters, catalog::ParameterKind::expression, &catalog::Parameter::kind) == 2;
 }
 
 std::vector<Value> values(std::initializer_list<V> list) {

@@ -14,6 +14,9 @@ namespace varpulis::functions {
 /// All builtins.
 const catalog::Catalog& builtins();
 
+/// Whether the aggregate takes two values from each event, as a regression does.
+bool has_two_arguments(const AggregateDescriptor& descriptor);
+
 /// A Value from what a test writes: V(1), V(2.5), V("a"), V(true), null, missing, array({1, "a"}).
 struct V {
   V(Value v) : value(std::move(v)) {}                                               // NOLINT(google-explicit-constructor)

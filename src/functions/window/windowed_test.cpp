@@ -17,9 +17,6 @@ std::vector<Value> constants_of(std::string_view name) {
   return {Value(), found == constants.end() ? Value() : found->second};
 }
 
-/// These get each row as both arguments.
-bool has_two_arguments(const AggregateDescriptor& descriptor) { return descriptor.name.starts_with("regr_"); }
-
 Value fold(const AggregateDescriptor& descriptor, std::span<const Value> rows) {
   const auto accumulator = descriptor.make(constants_of(descriptor.name));
   for (const Value& row : rows) accumulator->add(std::vector<Value>(has_two_arguments(descriptor) ? 2 : 1, row));
