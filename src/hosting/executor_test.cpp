@@ -5,11 +5,11 @@
 #include <atomic>
 #include <functional>
 #include <future>
-#include <latch>
 
 #include <gtest/gtest.h>
 
 #include "base/time.h"
+#include "hosting/testing/latch.h"
 
 namespace varpulis::hosting {
 namespace {
@@ -44,7 +44,7 @@ TEST(Executor, runs_a_task_on_one_thread_at_a_time_and_after_every_wake) {
   std::atomic<int> inside = 0, most = 0, seen = 0;
   std::atomic<int> wanted = 0;
   std::atomic<bool> has_ended = false;
-  std::latch done(1);
+  Latch done(1);
   Work task(group, [&] {
     most = std::max<int>(most, ++inside);
     seen = wanted.load();
@@ -68,7 +68,7 @@ TEST(Executor, shares_the_time_among_groups_not_tasks) {
   Executor executor(clock, {});
   constexpr int turns = 1000;
   std::atomic<int> of_crowd = 0, of_one = 0;
-  std::latch done(1), ready(1);
+  Latch done(1), ready(1);
   const auto use = [&clock] {
     for (int i = 0; i < 10; ++i) static_cast<void>(clock.now());
   };
@@ -100,7 +100,7 @@ TEST(Executor, keeps_a_thread_for_others) {
   CountingClock clock;
   Executor::Group greedy, modest;
   Executor executor(clock, {.threads = 2});
-  std::latch hangs(1), done(1);
+  Latch hangs(1), done(1);
   Work first(greedy, [&] { return hangs.wait(), Executor::Task::Next(); }), second(greedy, [&] { return hangs.wait(), Executor::Task::Next(); });
   Work other(modest, [&] { return done.count_down(), Executor::Task::Next(); });
   executor.wake(first);
@@ -116,7 +116,7 @@ TEST(Executor, puts_who_uses_much_behind_others) {
   Executor::Group heavy, light;
   Executor executor(clock, {.threads = 1, .threads_of_group = 1, .threads_behind = 1});
   const auto priority = [] { return ::getpriority(PRIO_PROCESS, 0); };
-  std::latch is_behind(1), done(1);
+  Latch is_behind(1), done(1);
   std::atomic<bool> was_behind = false;
   Work works(heavy, [&] {
     if (priority() > 0 && !was_behind.exchange(true)) is_behind.count_down();
@@ -207,7 +207,7 @@ TEST(Executor, rings_the_alarm_of_a_task_that_has_run_on_a_lent_thread) {
   CountingClock clock(ns_per_ms / 10);
   Executor::Group group;
   Executor executor(clock, {.threads = 1});
-  std::latch runs(2);
+  Latch runs(2);
   bool is_first = true;
   Work task(group, [&] {
     const bool asks_again = std::exchange(is_first, false);

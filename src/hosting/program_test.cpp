@@ -5,7 +5,6 @@
 #include <filesystem>
 #include <fstream>
 #include <future>
-#include <latch>
 
 #include <gtest/gtest.h>
 
@@ -15,6 +14,7 @@
 #include "functions/register.h"
 #include "hosting/host.h"
 #include "hosting/in_doubt.h"
+#include "hosting/testing/latch.h"
 #include "ops/register.h"
 
 namespace varpulis::hosting {
@@ -127,7 +127,7 @@ std::vector<std::string> heard_of(Program& program, const std::vector<std::vecto
     if (results->kind == Results::Kind::events) heard.push_back("given " + values_in(results->text));
   });
   std::promise<void> may_begin;
-  std::latch answered(static_cast<std::ptrdiff_t>(requests.size()));
+  Latch answered(static_cast<std::ptrdiff_t>(requests.size()));
   program.between_steps([ready = may_begin.get_future().share()] { ready.wait(); });
   for (const std::vector<std::string_view>& events : requests) {
     program.take(events, [&](const Result<Taken>& answer) {

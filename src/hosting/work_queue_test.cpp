@@ -1,16 +1,17 @@
 #include "hosting/work_queue.h"
 
 #include <atomic>
-#include <latch>
 
 #include <gtest/gtest.h>
+
+#include "hosting/testing/latch.h"
 
 namespace varpulis::hosting {
 namespace {
 
 TEST(WorkQueue, lets_owners_take_turns) {
   std::string order;
-  std::latch begun(1), go_on(1);
+  Latch begun(1), go_on(1);
   {
     WorkQueue work(1);
     EXPECT_TRUE(work.try_add("a", [&] {
@@ -28,7 +29,7 @@ TEST(WorkQueue, lets_owners_take_turns) {
 }
 
 TEST(WorkQueue, keeps_a_thread_for_others) {
-  std::latch ends(1), done(1);
+  Latch ends(1), done(1);
   WorkQueue work(2);
   for (int i = 0; i < 5; ++i) EXPECT_TRUE(work.try_add("greedy", [&] { ends.wait(); }));
   EXPECT_TRUE(work.try_add("modest", [&] { done.count_down(); }));
@@ -38,7 +39,7 @@ TEST(WorkQueue, keeps_a_thread_for_others) {
 }
 
 TEST(WorkQueue, refuses_what_is_too_much_of_one_owner) {
-  std::latch ends(1), begun(1);
+  Latch ends(1), begun(1);
   std::atomic<std::size_t> runs = 0;
   WorkQueue work(1);
   EXPECT_TRUE(work.try_add("greedy", [&] {
