@@ -9,6 +9,7 @@
 #include "apps/c_api/last_error.h"
 #include "apps/c_api/option_list.h"
 #include "client/loadable_part.h"
+#include "os/thread_storage.h"
 
 namespace c_api = varpulis::c_api;
 
@@ -54,8 +55,7 @@ varpulis_status fail_with_null() {
 template <typename Work>
 varpulis_status guarded_call(std::initializer_list<const void*> required, const Work& work) noexcept {
   if (std::ranges::count(required, nullptr) > 0) return fail_with_null();
-  // glibc allocates the exception state of a thread at first use, and ends the process if it cannot.
-  std::ignore = std::current_exception();
+  varpulis::os::allocate_thread_storage();
   try {
     if constexpr (std::is_void_v<decltype(work())>) work();
     else if (const Outcome outcome = work(); !outcome)

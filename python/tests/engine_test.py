@@ -29,6 +29,16 @@ resource.setrlimit(resource.RLIMIT_AS, (limit, limit))
 engine.feed({"event_type": "T", "timestamp": "2026-03-02T09:00:00Z", "v": 9_000_000})
 engine.finish()
 """
+# On one processor, a new thread does not run until its creator waits.
+PAGES_ADDED_AFTER_START = """
+import os, time, varpulis
+os.sched_setaffinity(0, {min(os.sched_getaffinity(0))})
+pages = lambda: int(open("/proc/self/statm").read().split()[0])
+engine = varpulis.compile("".join(f"stream S{i} = T .emit(v: v)\\n" for i in range(6))).engine(workers=6)
+before = pages()
+time.sleep(0.2)
+print(pages() - before)
+"""
 START = dt.datetime(2026, 3, 2, 9, tzinfo=dt.UTC)
 
 
@@ -50,6 +60,10 @@ class Running(Program):
             done = subprocess.run([sys.executable, "-c", EXHAUST_MEMORY, workers], capture_output=True, text=True, timeout=60, check=False)
             self.assertEqual(done.returncode, 1, done.stderr)
             self.assertIn("MemoryError: out of memory", done.stderr)
+
+    def test_workers_allocate_their_thread_storage_before_the_engine_is_returned(self):
+        done = subprocess.run([sys.executable, "-c", PAGES_ADDED_AFTER_START], capture_output=True, text=True, timeout=60, check=True)
+        self.assertEqual(done.stdout, "0\n")
 
     def test_a_match_spans_a_saved_state(self):
         program = varpulis.compile(PAIR)

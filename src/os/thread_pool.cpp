@@ -6,6 +6,7 @@
 #include <system_error>
 
 #include "os/thread.h"
+#include "os/thread_storage.h"
 
 namespace varpulis::os {
 
@@ -89,6 +90,7 @@ void ThreadPool::start_thread() {
 }
 
 void ThreadPool::serve() {
+  allocate_thread_storage();
   while (Job* const job = next_job(nullptr)) run(*job);
 }
 

@@ -5,6 +5,7 @@
 
 #include "base/assert.h"
 #include "os/thread.h"
+#include "os/thread_storage.h"
 
 namespace varpulis::runtime {
 
@@ -108,13 +109,23 @@ WorkerThreads::WorkerThreads(const plan::Plan& plan, std::vector<WorkerPlan> wor
 }
 
 void WorkerThreads::start(Worker& worker) {
-  worker.thread = std::thread([this, &worker] {
-    // In a loaded library, glibc allocates the exception state at first use, and ends the process if it cannot.
-    std::ignore = std::current_exception();
+  bool has_storage = false;
+  worker.thread = std::thread([this, &worker, &has_storage] {
+    os::allocate_thread_storage();
+    {
+      const MutexLock lock(mutex_);
+      has_storage = true;
+    }
+    changed_.notify_all();
     try {
       run_worker(worker);
     } catch (const std::bad_alloc&) { forward_exception(); }
   });
+  {
+    // Otherwise the caller or another worker could exhaust the memory before this thread first runs.
+    MutexLock lock(mutex_);
+    changed_.wait(lock, [&has_storage] { return has_storage; });
+  }
   pin(worker);
 }
 
