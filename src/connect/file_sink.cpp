@@ -104,7 +104,10 @@ class FileSink final : public catalog::Sink {
 
   Result<void> go_back(std::string_view text) override {
     const std::optional<FilePosition> place = FilePosition::read(text);
-    if (!place) return refused("a newer release wrote the checkpoint", "use that release");
+    if (!place) {
+      return refused(fmt::format("the saved file position `{}` is corrupt or from a newer release", text),
+                     "use the release that wrote the checkpoint");
+    }
     if (!readable_.is_open()) return refused("the file is not readable", "grant read permission");
     if (place->is_rotated) VARPULIS_CHECK(bring_back(*place));
     VARPULIS_TRY(const FilePosition end, end_of_file());

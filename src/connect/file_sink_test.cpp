@@ -54,6 +54,12 @@ class FileSinks : public ::testing::Test {
   std::filesystem::path folder_;
 };
 
+TEST_F(FileSinks, name_a_position_that_they_cannot_read) {
+  append(row);
+  EXPECT_NE(refusal("twelve").find("the saved file position `twelve` is corrupt or from a newer release"),
+            std::string::npos);
+}
+
 TEST_F(FileSinks, take_back_what_came_behind_a_place) {
   append("a line from before\n");
   const std::string place = place_after_a_row();
