@@ -11,9 +11,9 @@ namespace {
 constexpr std::uint32_t alike_min = 8;
 
 using Pair = ChainIteration::Pair;
-using WorkerThreads [[gnu::vector_size(16)]] = double;
+using Lanes [[gnu::vector_size(16)]] = double;
 
-WorkerThreads lanes(const Pair& pair) { return std::bit_cast<WorkerThreads>(pair); }
+Lanes lanes(const Pair& pair) { return std::bit_cast<Lanes>(pair); }
 
 }  // namespace
 
@@ -70,17 +70,17 @@ bool ChainIteration::leaves_all_alone(std::uint32_t symbol) const {
 // ---- One iteration ----
 
 double ChainIteration::iterate(const std::vector<Pair>& from, std::vector<Pair>& to) {
-  WorkerThreads largest{};
+  Lanes largest{};
   for (std::uint32_t pair = 0; pair < pairs(); ++pair) {
     enter(from, pair);
     find_common();
     std::uint32_t term = 0;
     for (std::size_t context = 0; context < contexts_.size(); ++context) {
       const OfContext& of = contexts_[context];
-      WorkerThreads sum = of.others * lanes(common_[context]);
+      Lanes sum = of.others * lanes(common_[context]);
       for (; term < of.terms_end; ++term) sum += weights_[term] * lanes(entered_[entrances_[term]]);
       const std::size_t place = pair * contexts_.size() + context;
-      const WorkerThreads increase = sum - lanes(from[place]);
+      const Lanes increase = sum - lanes(from[place]);
       largest = increase > largest ? increase : largest;
       to[place] = std::bit_cast<Pair>(sum);
     }
@@ -115,11 +115,11 @@ void ChainIteration::enter(const std::vector<Pair>& from, std::uint32_t pair) {
 
 /// The shorter context comes first.
 void ChainIteration::find_common() {
-  WorkerThreads all{};
+  Lanes all{};
   for (std::size_t entrance = contexts_.size(); entrance < entered_.size(); ++entrance) all += lanes(entered_[entrance]);
   std::uint32_t change = 0;
   for (std::size_t context = 0; context < contexts_.size(); ++context) {
-    WorkerThreads sum = context == 0 ? all : lanes(common_[contexts_[context].shorter]);
+    Lanes sum = context == 0 ? all : lanes(common_[contexts_[context].shorter]);
     for (; change < contexts_[context].changes_end; ++change) sum += lanes(entered_[changes_[change].to]) - lanes(entered_[changes_[change].from]);
     common_[context] = std::bit_cast<Pair>(sum);
   }

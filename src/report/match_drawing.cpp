@@ -42,7 +42,7 @@ std::string count_text(const MatchDrawings& drawings) {
   return text;
 }
 
-/// WorkerThreads and axis; the height that they take is added to `y`.
+/// Lanes and axis; the height that they take is added to `y`.
 void draw_lanes(const catalog::MatchRecord& match, double& y, std::string& out) {
   const MatchLanes drawn = lanes_of(match);
   const double begin = y + top;
