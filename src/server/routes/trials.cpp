@@ -65,13 +65,18 @@ void run_tenant_trial(Services& services, const CallPtr& call) {
   const std::string_view path = call->route->path;
   JsonObject head;
   head.set("kind", path.substr(path.rfind('/') + 1));
-  if (const std::string id = call->query_value("pipeline"); !id.empty()) {  // the program reads its uploaded files
+  const Result<std::size_t> number = call->query_number("version", 0);
+  if (!number) return call->refuse(number.error());
+  const std::string id = call->query_value("pipeline");
+  if (id.empty() && *number != 0)
+    return call->refuse(
+        Error(ErrorCode::invalid_argument,
+              fmt::format("version {} is given without a pipeline. Hint: add `pipeline`, or omit `version`", *number)));
+  if (!id.empty()) {  // the program reads its uploaded files
     const ProgramPtr program = services.directory.program(id);
     if (!program || program->tenant != call->caller.tenant)
       return call->refuse(404, "pipeline_not_found",
                           fmt::format("pipeline `{}` does not exist. Hint: specify the pipeline by its id", id));
-    const Result<std::size_t> number = call->query_number("version", 0);
-    if (!number) return call->refuse(number.error());
     const std::vector<tenancy::Version> versions = services.directory.versions(program->id);
     const auto version = std::ranges::find(versions, *number, &tenancy::Version::number);
     if (*number != 0 && version == versions.end())

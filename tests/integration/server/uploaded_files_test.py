@@ -215,6 +215,14 @@ class Replacement(Program):
                 run_in_sandbox("backtest", version, events=events, incidents="start,end\n1970-01-01,1970-01-01\n")
         self.assertEqual(Tenant(api, "Other").call("POST", f"/sandbox/run?pipeline={program}", {"source": TABLE}).status, 404)
 
+    def test_the_sandbox_refuses_a_version_without_a_pipeline(self) -> None:
+        api = TableServer(self)
+        for version, cause in (("2", "version 2 is given without a pipeline"), ("-1", 'must be a non-negative integer, got "-1"')):
+            with self.subTest(version):
+                answer = api.call("POST", f"/api/v1/sandbox/run?version={version}", {"source": "stream S = T"})
+                self.assertEqual(answer.status, 400, answer)
+                self.assertIn(cause, answer.json["error"])
+
     def test_the_sandbox_reads_the_files_of_the_request(self) -> None:
         api = TableServer(self)
         api.deploy_with(TABLE, {"limits.csv": limits(100)})
