@@ -37,6 +37,11 @@ checks.positive_data_acceptance.enabled = false
 include-path = "/api/v1/pipelines/{{id}}/dlq"
 checks.positive_data_acceptance.enabled = false
 
+# A cursor is valid only if the server issued it, which no schema can express.
+[[operations]]
+include-path = "/api/v1/audit"
+parameters = {{"query.from" = "{cursor}"}}
+
 # The path also matches /api/v1/moves/{{id}}, so Allow lists the methods of both.
 [[operations]]
 include-path = "/api/v1/moves/incoming"
@@ -56,7 +61,9 @@ class OpenApi(Program):
             self.skipTest("schemathesis is not installed in build/schemathesis: ./dev test does it where PyPI can be reached")
         api = Api(self, key="secret")
         api.deploy("stream S = T .emit(v: v)")
-        self.path("schemathesis.toml", CONFIGURATION.format(key=api.key, examples=10))
+        api.deploy("stream S = T .emit(v: v)", "second")
+        cursor = api.call("GET", "/api/v1/audit?limit=1").json["next"]
+        self.path("schemathesis.toml", CONFIGURATION.format(key=api.key, cursor=cursor, examples=10))
         command = [sys.executable, "-m", "schemathesis.cli", "--config-file", "schemathesis.toml", "run", api.url + "/api/v1/openapi.json", "--exclude-path-regex", LEFT_OUT]
         done = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, cwd=self.folder.name, check=False,
                               env=os.environ | {"PYTHONPATH": str(TOOLS), "NO_COLOR": "1", "no_proxy": "127.0.0.1"})

@@ -271,6 +271,8 @@ class Tenants(Program):
         self.assertEqual([each["target"] for each in page["entries"]], ["all.vpl"])
         page = tenant.call("GET", f"/audit?limit=5&action=pipeline_deploy&from={page['next']}").json
         self.assertEqual(([each["target"] for each in page["entries"]], "next" in page), (["wrong", program], False))
+        refused = tenant.call("GET", "/audit?from=start")
+        self.assertEqual((refused.status, 'invalid audit log cursor "start"' in refused.json["error"]), (400, True))
         self.assertEqual(tenant.call("GET", "/audit", key=reader["api_key"]).status, 403)
         made = administer(api, "GET", "/api/v1/audit?actor=administrator").json["entries"]
         self.assertEqual([(each["action"], each["target"]) for each in made], [("tenant_create", tenant.id)])
