@@ -24,9 +24,12 @@ void History::add(Version version, std::optional<std::int64_t> watermark) {
   versions_.push_back(version);
   if (!watermark) return;
   if (version.point.as_of.time < *watermark) return add_late(index, *watermark);
-  const auto as_of = [this](std::uint32_t each) { return versions_[each].point.as_of; };
-  by_time_.insert(std::ranges::upper_bound(by_time_.begin() + 1, by_time_.end(), version.point.as_of, {}, as_of),
-                  index);
+  const auto time_of = [this](std::uint32_t each) { return versions_[each].point.as_of.time; };
+  const auto place = std::ranges::upper_bound(by_time_.begin() + 1, by_time_.end(), time_of(index), {}, time_of);
+  // Of equal times the last to arrive counts, even if it is the result of a deadline and follows an event.
+  Instant& as_of = versions_[index].point.as_of;
+  if (place != by_time_.begin() + 1) as_of = std::max(as_of, versions_[*(place - 1)].point.as_of);
+  by_time_.insert(place, index);
 }
 
 /// Versions behind the watermark may be gone, so only what is sure to be left decides: the latest row, or a delete
