@@ -123,8 +123,8 @@ class GroupTranslation {
     chain_.add("sql.attach", nodes::list(nodes::argument(key_field, key(rows).value_or(nodes::boolean(true, at_)))),
                at_);
     add_results([&](GroupResolver& groups) {
-      add_keyed("sql.over", {}, window_.keys.empty() ? std::nullopt : std::optional(nodes::name(key_field, at_)),
-                groups);
+      add_keyed("sql.over", nodes::list(flag_argument("groups", at_)),
+                window_.keys.empty() ? std::nullopt : std::optional(nodes::name(key_field, at_)), groups);
       chain_.flow.updates = {.key = key_field, .cause = cause};
     });
   }

@@ -19,7 +19,8 @@ std::vector<catalog::Parameter> over_parameters() {
           optional_parameter("range", catalog::ParameterKind::duration),
           optional_parameter("peers"),
           optional_parameter("in_time_order"),
-          optional_parameter("sorted")};
+          optional_parameter("sorted"),
+          optional_parameter("groups")};
 }
 
 struct OverPlan {
@@ -29,7 +30,8 @@ struct OverPlan {
   /// Consecutive rows with the same value are in each other's frames, and arrive in one batch. Null: there are none.
   catalog::ExpressionPtr peers = nullptr;
   bool in_time_order = false;
-  bool is_sorted = false;  // an earlier operator has put the rows into the order of the frames
+  bool is_sorted = false;     // an earlier operator has put the rows into the order of the frames
+  bool emits_groups = false;  // the updates of GROUP BY, which are new events like all aggregates
 
   [[nodiscard]] bool evicts() const { return rows || range; }
 };
@@ -54,6 +56,7 @@ class SqlOverSpec final : public ColumnAdderSpec,
   [[nodiscard]] catalog::OperatorFlags flags() const override {
     return {.needs_order = !plan_.is_sorted, .takes_timestamp_order = !plan_.is_sorted && plan_.in_time_order};
   }
+  [[nodiscard]] catalog::Lineage lineage() const override { return {.begins = plan_.emits_groups}; }
   [[nodiscard]] catalog::KeyUse key_use() const override { return plan_.keyed.key_use(); }
   [[nodiscard]] catalog::StateScope state_scope() const override {
     using Scope = catalog::StateScope;
@@ -93,7 +96,7 @@ class SqlOver final : public catalog::Operator {
       if (frames_[slot].rows == 0) state_.keys.forget(slot);
     }
     state_.warning.measure(*this, state_.keys.size() + stored_.size(), rows, context);
-    rows.keys = with_marks_of(*results.keys, rows.keys);
+    rows.keys = plan_.emits_groups ? results.keys : with_marks_of(*results.keys, rows.keys);
     out.emit(spec_->with_columns(std::move(rows), results.batch->columns));
   }
 
@@ -158,7 +161,12 @@ class SqlOver final : public catalog::Operator {
     const data::ColumnPtr peers = evaluate(*plan_.peers, rows, context);
     for (std::size_t begin = 0, end = 0; begin < rows.size(); begin = end) {
       const data::Value first = peers->value(begin);
-      for (++end; end < rows.size() && data::same_key(first, peers->value(end));) ++end;
+      // A late row misses the rows that time has already released, even if they are in the same batch.
+      const auto is_peer = [&](std::size_t i) {
+        return data::same_key(first, peers->value(i)) &&
+               (!plan_.in_time_order || rows.position(i) == rows.position(begin));
+      };
+      for (++end; end < rows.size() && is_peer(end);) ++end;
       if (plan_.range) expire(earlier_by(rows.time(begin).ns, *plan_.range));
       const bool is_alone = end == begin + 1;
       for (std::size_t i = begin; i < end; ++i)
@@ -260,7 +268,8 @@ catalog::OperatorSpecPtr bind_sql_over(const catalog::BoundCall& call, Diagnosti
   OverPlan plan{.keyed = KeyedAggregatesPlan(call, over_parameters(), diagnostics),
                 .peers = expression_argument(call, "peers"),
                 .in_time_order = call.find("in_time_order") != nullptr,
-                .is_sorted = call.find("sorted") != nullptr};
+                .is_sorted = call.find("sorted") != nullptr,
+                .emits_groups = call.find("groups") != nullptr};
   if (const catalog::BoundArgument* rows = call.find("rows"))
     plan.rows = static_cast<std::uint64_t>(rows->constant.as_integer());
   if (const catalog::BoundArgument* range = call.find("range")) plan.range = range->constant.as_duration();

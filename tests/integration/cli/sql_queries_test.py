@@ -232,6 +232,14 @@ class SqlQueries(Program):
         output, said = self.start("run", "q.sql", "-").process.communicate(changes, timeout=60)
         self.assertEqual(rows(output, "id", "tags", "_deleted"), [(1, [1], False), (2, None, False), (1, [0, 5], False), (2, None, True)], said)
 
+    def test_an_update_of_a_group_can_follow_its_cause_in_a_match(self):
+        self.path("counts.sql", "CREATE VIEW Counts AS SELECT k, COUNT(*) AS n FROM Login GROUP BY k")
+        self.path("main.vpl", 'import "counts.sql"\nstream Counted = Login as l -> Counts as c .partition_by(k) .within(1m) .emit(id: l.id, n: c.n)\n')
+        logins = "".join(json.dumps({"event_type": "Login", "timestamp": f"2026-03-02T09:00:0{i}Z", "k": 1, "id": i}) + "\n" for i in (1, 2))
+        output, said = self.start("run", "main.vpl", "-").process.communicate(logins, timeout=60)
+        matches = [(row["id"], row["n"]) for row in map(json.loads, output.splitlines()) if row["event_type"] == "Counted"]
+        self.assertEqual(matches, [(1, 1), (2, 2)], said)
+
     def test_stream_names_of_several_files(self):
         self.path("a.sql", "CREATE VIEW low AS SELECT user FROM t WHERE value = 1; SELECT * FROM LOW; CREATE VIEW kept AS SELECT * FROM low")
         self.path("b.sql", "SELECT user FROM t LIMIT 1")
