@@ -206,7 +206,9 @@ class ChainOrdering {
       stage.watermark_bound = saturated_sum(stage.watermark_bound, event_time->per_key);
     }
     std::int64_t upstream_bound = 0;
-    for (const std::uint32_t rank : stage.upstream) {
+    std::vector<std::uint32_t> earlier;
+    std::ranges::set_union(stage.upstream, stage.followed, std::back_inserter(earlier));
+    for (const std::uint32_t rank : earlier) {
       const Stage& producer = plan_.stages[rank];
       if (!has_flag(producer, &OperatorFlags::holds_rows)) continue;
       upstream_bound = std::max(upstream_bound, producer.watermark_bound);

@@ -95,8 +95,9 @@ struct Stage {
   bool is_table = false;                      // its last operator is a catalog::TableOperator
   bool looks_up_late = false;                 // for rows of deadlines that can fire after later changes of the table
   std::vector<std::uint32_t> tables;          // ranks of the tables that it looks up, ascending
-  std::vector<std::uint32_t> awaited;  // of the stages that fill them, those whose overdue deadlines its rows wait for
-  std::vector<std::uint32_t> needed;   // `upstream`, `tables` and all that those need, ascending
+  std::vector<std::uint32_t> awaited;   // of the stages that fill them, those whose overdue deadlines its rows wait for
+  std::vector<std::uint32_t> followed;  // of `awaited`, those whose held rows a temporal join also waits for
+  std::vector<std::uint32_t> needed;    // `upstream`, `tables` and all that those need, ascending
 
   /// Whether a lookup may need a row that a change has replaced in an earlier batch.
   [[nodiscard]] bool looks_up_past() const { return settings.event_time || looks_up_late || !awaited.empty(); }

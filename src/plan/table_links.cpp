@@ -13,6 +13,8 @@
 namespace varpulis::plan {
 namespace {
 
+constexpr std::string_view declared_table_suffix = "#rows";  // of the tables of CREATE TABLE; see sql/read_table.cpp
+
 using InputFilters = std::vector<sema::BoundInput>;
 
 /// Passes the rows that some input of their type lets pass.
@@ -112,8 +114,14 @@ bool looks_up_late(const Plan& plan, const Stage& stage) {
   return false;
 }
 
+bool has_delayed_changes(const Plan& plan, const Stage& table) {
+  const auto holds_rows = [](const catalog::BoundOperator& op) { return op.name != "key" && op.spec->holds_rows(); };
+  return std::ranges::any_of(
+      table.upstream, [&](std::uint32_t rank) { return std::ranges::any_of(plan.stages[rank].operators, holds_rows); });
+}
+
 void link_stage(const Plan& plan, Stage& stage) {
-  std::set<std::uint32_t> tables, awaited, needed(stage.upstream.begin(), stage.upstream.end());
+  std::set<std::uint32_t> tables, awaited, followed, needed(stage.upstream.begin(), stage.upstream.end());
   for (const catalog::BoundOperator& op : stage.operators) {
     for (const catalog::TableRead& read : op.table_reads) tables.insert(*plan.tables[read.table].stage);
   }
@@ -123,13 +131,18 @@ void link_stage(const Plan& plan, Stage& stage) {
     const std::vector<std::uint32_t> filling = filling_stages(plan.stages[table]);
     needed.insert(filling.begin(), filling.end());
     for (const std::uint32_t rank : filling) adopt_bounds(plan.stages[rank], stage);
-    if (std::ranges::none_of(filling, [&](std::uint32_t rank) { return may_be_overdue(plan.stages[rank], stage); }))
-      continue;
-    awaited.insert(filling.begin(), filling.end());
+    const bool follows = is_temporal_join(stage, plan.stages[table]) && has_delayed_changes(plan, plan.stages[table]);
+    if (follows) {
+      followed.insert(plan.stages[table].upstream.begin(), plan.stages[table].upstream.end());
+      followed.insert(table);
+    }
+    const auto is_overdue = [&](std::uint32_t rank) { return may_be_overdue(plan.stages[rank], stage); };
+    if (follows || std::ranges::any_of(filling, is_overdue)) awaited.insert(filling.begin(), filling.end());
   }
   stage.looks_up_late = looks_up_late(plan, stage);
   stage.tables.assign(tables.begin(), tables.end());
   stage.awaited.assign(awaited.begin(), awaited.end());
+  stage.followed.assign(followed.begin(), followed.end());
   stage.needed.assign(needed.begin(), needed.end());
 }
 
@@ -161,6 +174,10 @@ std::vector<std::size_t> tables_read_by(const sema::BoundStream& stream) {
     for (const catalog::TableRead& read : op.table_reads) tables.push_back(read.table);
   }
   return tables;
+}
+
+bool is_temporal_join(const Stage& reader, const Stage& table) {
+  return reader.settings.event_time && table.name.ends_with(declared_table_suffix);
 }
 
 void defer_filters_with_lookups(sema::BoundStream& stream) {

@@ -7,10 +7,13 @@ namespace varpulis::plan {
 /// The tables that the stream looks up, by their index in the program.
 [[nodiscard]] std::vector<std::size_t> tables_read_by(const sema::BoundStream& stream);
 
+/// Whether the lookup is SQL's FOR SYSTEM_TIME AS OF, which sees all changes up to the timestamp of its row.
+[[nodiscard]] bool is_temporal_join(const Stage& reader, const Stage& table);
+
 /// A lookup must follow the reorder operators of its stream, so input filters that have one become its first operator.
 void defer_filters_with_lookups(sema::BoundStream& stream);
 
-/// Fills in Stage::tables, `needed` and `awaited`, and tells each table how it is used. Before order_chains().
+/// Fills in Stage::tables, `needed`, `awaited` and `followed`, and tells each table how it is used. Before order_chains().
 void link_tables(Plan& plan);
 
 /// Sets sema::BoundSource::tables of each changelog.

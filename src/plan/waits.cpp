@@ -136,6 +136,7 @@ class WaitAnalysis {
       }
       flow_.rows.merge(rows);
     }
+    for (const std::uint32_t rank : stage.followed) flow_.lag.merge(outputs_[rank].lag);
     const auto& event_time = stage.settings.event_time;
     if (!event_time) return;
     const auto bound = static_cast<std::uint64_t>(stage.watermark_bound);

@@ -2,14 +2,13 @@
 
 #include <algorithm>
 
+#include "plan/table_links.h"
 #include "runtime/chain/timeline.h"
 #include "runtime/stage_runner.h"
 #include "runtime/time_arithmetic.h"
 #include "table/table.h"
 
 namespace varpulis::runtime {
-
-constexpr std::string_view declared_table_suffix = "#rows";  // of the tables of CREATE TABLE; see sql/read_table.cpp
 
 static_assert(table::Instant::events_begin == due_sequence::of_event(0) &&
               table::Instant::events_end == due_sequence::of_exclusive_deadline(0));
@@ -94,8 +93,12 @@ table::Reading StageTables::reading_of(std::size_t table, const data::Rows& rows
       .is_by_time = stage_.settings.event_time || has_waited,
       .sees_own_changes = std::ranges::binary_search(stage_.upstream, runners_[table]->stage().rank)};
   // FOR SYSTEM_TIME AS OF also sees the changes with the row's own timestamp that arrived after it.
-  if (stage_.settings.event_time && runners_[table]->stage().name.ends_with(declared_table_suffix))
-    reading.point.as_of.sequence = UINT64_MAX;
+  if (plan::is_temporal_join(stage_, runners_[table]->stage())) reading.point.as_of.sequence = UINT64_MAX;
+  // The row has waited for the held changes, so it is due with the last of them.
+  if (std::ranges::binary_search(stage_.followed, runners_[table]->stage().rank)) {
+    reading.point.due = table::Instant::last();
+    reading.sees_own_changes = true;
+  }
   if (const auto due = has_waited ? std::nullopt : overdue_since(table, rows, i)) {
     reading.is_by_time = true;
     reading.point.as_of = *due;

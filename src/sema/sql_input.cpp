@@ -55,6 +55,8 @@ class SqlInputBinding {
         bind_query(stream, *query);
         const WatermarkBound own = watermark_bound_of(stream);
         if (own || inherited) inherited = std::max(inherited, bound_after_tables(stream));
+        // Files are sorted, but the results that fill a table are not.
+        if (delayed_.contains(stream.name) && is_joined_as_of(stream)) inherited = inherited.value_or(0);
         if (inherited > own) add_watermark(stream, *inherited);
         else if (!own) use_event_time(stream);
       }
@@ -75,6 +77,15 @@ class SqlInputBinding {
   [[nodiscard]] const vpl::StreamDeclaration* query_of(const BoundStream& stream) const {
     const auto found = analysis_.declarations.streams.find(stream.name);
     return found != analysis_.declarations.streams.end() && found->second->is_sql ? found->second : nullptr;
+  }
+
+  [[nodiscard]] bool is_joined_as_of(const BoundStream& table) const {
+    const auto reads_table = [&](const catalog::BoundOperator& each) {
+      return std::ranges::count(each.table_reads, table.table, &catalog::TableRead::table) > 0;
+    };
+    return table.table && std::ranges::any_of(analysis_.bound.streams, [&](const BoundStream& reader) {
+             return std::ranges::any_of(reader.operators, reads_table) && watermark_bound_of(reader);
+           });
   }
 
   /// A temporal join waits longer than its tables, so that it follows all their changes with its timestamp.

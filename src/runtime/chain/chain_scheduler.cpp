@@ -213,10 +213,10 @@ void ChainScheduler::find_time_sources(StageState& stage) {
     for (std::size_t event = 0; event < time_.size(); ++event)
       time_[event] = std::min(time_[event], minus(holder->frontier_time[event], own.frontier_lag));
   }
-  await_tables(own);
 }
 
-/// A lookup waits for the overdue deadlines that fill its table, but never for the rows that they hold.
+/// A lookup waits for the overdue deadlines that fill its table. Only a temporal join also waits for the rows that
+/// they hold, including those with its own timestamp.
 void ChainScheduler::await_tables(const plan::Stage& reader) {
   awaited_.clear();
   for (const std::uint32_t rank : reader.awaited) {
@@ -225,13 +225,24 @@ void ChainScheduler::await_tables(const plan::Stage& reader) {
     // Lookups apply the expiry of rows themselves.
     const bool has_expiry =
         filler.plan().is_table && filler.runner->flags_of(filler.runner->operator_count() - 1).holds_rows;
+    const bool is_followed = std::ranges::binary_search(reader.followed, rank);
+    const auto as_awaited = [is_followed](const Frontier& frontier) {
+      const bool holds_back = is_followed && frontier.bound != EventTime::max();
+      return Frontier{.bound = holds_back ? minus(frontier.bound, 1) : EventTime::max(), .pending = frontier.pending};
+    };
     for (std::size_t i = 0; i + (has_expiry ? 1 : 0) < filler.frontiers.size(); ++i) {
-      FrontierHistory& pending = awaited_.emplace_back();
-      pending.initial.pending = filler.frontiers[i].initial.pending;
-      for (const auto& [moment, frontier] : filler.frontiers[i].changes)
-        pending.record(moment, {.pending = frontier.pending});
-      sources_.frontiers.push_back(&pending);
+      FrontierHistory& history = awaited_.emplace_back();
+      history.initial = as_awaited(filler.frontiers[i].initial);
+      for (const auto& [moment, frontier] : filler.frontiers[i].changes) history.record(moment, as_awaited(frontier));
+      sources_.frontiers.push_back(&history);
     }
+  }
+  // The rows of later events can also be moved back in time on their way to the table.
+  if (reader.followed.empty() || reader.frontier_lag == 0) return;
+  std::size_t step = 0;
+  for (std::uint32_t event = 0; event < time_.size(); ++event) {
+    while (step + 1 < steps_.size() && steps_[step + 1].position <= timeline_.first_position() + event) ++step;
+    time_[event] = std::min(time_[event], minus(steps_[step].time, reader.frontier_lag));
   }
 }
 
@@ -242,6 +253,8 @@ Produced ChainScheduler::run_operators(StageState& stage, data::Rows rows, catal
   running_ = &stage;
   stage.frontiers.clear();
   if (stage.time->under_watermark()) reject_late(stage, rows, evaluation);
+  // Only now, because waiting for a table does not change which rows are late.
+  if (runner.follows_time() && !finishes_before_) await_tables(stage.plan());
   const StageCall call{.epoch = task_->epoch,
                        .evaluation = evaluation,
                        .stage_observer = task_->stage_observer,

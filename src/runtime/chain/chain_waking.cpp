@@ -47,10 +47,16 @@ std::optional<ChainScheduler::Holder> ChainScheduler::held_back_by(std::uint32_t
 void ChainScheduler::consider_time(const StageState& stage, std::uint32_t op, EventTime to, WakeUp& wake_up) const {
   if (to <= stage.runner->progress()[op].time) return wake_up.consider(EventTime::min());
   for (std::uint32_t earlier = 0; earlier < op; ++earlier) to = plus(to, lag_of(stage.runner->flags_of(earlier)));
-  const std::optional<EventTime> own = stage.time->earliest_clock(to, wake_up.clock());
-  to = plus(to, stage.plan().frontier_lag);
+  const plan::Stage& plan = stage.plan();
+  const std::optional<EventTime> own =
+      stage.time->earliest_clock(plan.followed.empty() ? to : plus(to, plan.frontier_lag), wake_up.clock());
+  to = plus(to, plan.frontier_lag);
   if (!own || held_by(*stage.runner, op) < to) return;
-  WakeUp::Wait wait = wake_up.by_idling(stage.plan(), *own);
+  for (const std::uint32_t rank : plan.followed) {
+    StageRunner& filler = state_.stage(shard_, rank);
+    if (held_by(filler, filler.operator_count()) <= to) return;
+  }
+  WakeUp::Wait wait = wake_up.by_idling(plan, *own);
   for (const StageState* holder : stage.holders) {
     const StageTime& time = *holder->time;
     const std::optional<EventTime> origin = state_.timers.origin();

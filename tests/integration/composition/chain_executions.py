@@ -38,6 +38,7 @@ def check_resume(case, engine):
 def until_mark(case, engine):
     """For live runs: a program that writes to out.jsonl, its input, and its rows before the end of the input."""
     names = [stage.name for stage in case.stages] + ["Mark"]
+    engine.is_live |= any(stage.declaration for stage in case.stages)  # WATERMARK FOR has no effect on files
     events = arrivals(case) + [("Mark", case.events[-1][1])]
     outputs = engine.run(program(case.stages, *(f"stream To{x} = {x} .emit()" for x in names)), events)
     rows = [(kind[2:], row) for kind, row in outputs if kind.startswith("To")]

@@ -22,8 +22,8 @@ ON_FILES = [name for name in CHECKS if name not in LIVE]
 SHORT_RUN = [4, 11, 13, 14, 15, 23, 36, 38, 91, 118, 120, 151, 173, 208, 263, 349, 353, 370, 421, 530, 579, 628, 721, 796, 933, 970, 1123,
              *(SECOND_SERIES + n for n in (6, 15, 22, 29, 38, 69, 131, 183, 210, 289, 351, 414, 418, 422, 433, 443, 548, 676, 696, 1126, 1185, 1223)),
              *(THIRD_SERIES + n for n in (0, 18, 43, 80, 110, 137, 196, 218)),
-             *(FOURTH_SERIES + n for n in (1, 9, 25, 26, 52, 54, 75, 91, 94, 97, 101, 140, 146, 306, 332, 442, 560, 799, 886, 924, 1066, 1076, 1294, 1355,
-                                           1938, 1954, 2438))]
+             *(FOURTH_SERIES + n for n in (1, 9, 25, 26, 52, 54, 75, 91, 94, 97, 101, 140, 146, 201, 272, 303, 306, 332, 442, 560, 784, 799, 886, 924,
+                                           1066, 1076, 1294, 1355, 1938, 1954, 2438))]
 SHORT_LIVE_RUN = {"server": [11, SECOND_SERIES + 29, THIRD_SERIES, FOURTH_SERIES + 25, FOURTH_SERIES + 924],
                   "follow": [13, SECOND_SERIES + 38, THIRD_SERIES + 18, FOURTH_SERIES + 146]}
 LONG_RUN = {0: 2000, SECOND_SERIES: 1000, THIRD_SERIES: 500, FOURTH_SERIES: 800}
