@@ -476,6 +476,7 @@ Result<void> StageTime::load(state::SnapshotReader& from) {
   const bool has_names = from.version() > 1;  // release 0.1 tells sources apart by their places
   std::uint64_t size = sources_.size();
   if (has_names) VARPULIS_CHECK(from.get(size));
+  bool had_sources = false;
   for (std::uint64_t i = 0; i < size; ++i) {
     Source stored;
     if (has_names) VARPULIS_CHECK(from.get(stored.name));
@@ -484,12 +485,13 @@ Result<void> StageTime::load(state::SnapshotReader& from) {
     VARPULIS_CHECK(from.get(stored.seen));
     const auto own = has_names ? std::ranges::find(sources_, stored.name, &Source::name) : sources_.begin() + static_cast<std::ptrdiff_t>(i);
     if (own == sources_.end()) continue;
+    had_sources = true;
     own->largest = stored.largest;
     own->last_clock = stored.last_clock;
     own->seen = stored.seen;
   }
   // The program has added `.watermark`. Its deadlines must pass even if no further event comes.
-  if (under_watermark_ && seen_ && watermark_ == EventTime::min() && std::ranges::none_of(sources_, &Source::seen)) {
+  if (under_watermark_ && seen_ && watermark_ == EventTime::min() && !had_sources) {
     for (Source& source : sources_) see(source, idle_base_, last_clock_);
   }
   return {};
