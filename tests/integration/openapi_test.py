@@ -42,6 +42,10 @@ checks.positive_data_acceptance.enabled = false
 include-path = "/api/v1/audit"
 parameters = {{"query.from" = "{cursor}"}}
 
+[[operations]]
+include-path = "/api/v1/pipelines/{{id}}/state"
+parameters = {{"query.after" = ""}}
+
 # The path also matches /api/v1/moves/{{id}}, so Allow lists the methods of both.
 [[operations]]
 include-path = "/api/v1/moves/incoming"
@@ -63,6 +67,8 @@ class OpenApi(Program):
         api.deploy("stream S = T .emit(v: v)")
         api.deploy("stream S = T .emit(v: v)", "second")
         cursor = api.call("GET", "/api/v1/audit?limit=1").json["next"]
+        refused = api.call("GET", "/api/v1/pipelines/rules/state?after=start")
+        self.assertEqual((refused.status, "invalid cursor `start`" in refused.json["error"]), (400, True))
         self.path("schemathesis.toml", CONFIGURATION.format(key=api.key, cursor=cursor, examples=10))
         command = [sys.executable, "-m", "schemathesis.cli", "--config-file", "schemathesis.toml", "run", api.url + "/api/v1/openapi.json", "--exclude-path-regex", LEFT_OUT]
         done = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, cwd=self.folder.name, check=False,
