@@ -20,7 +20,7 @@ class Workloads:
 
     def __init__(self, rows: int) -> None:
         chance = np.random.default_rng(1)
-        self.polars = pl.DataFrame({"ts": np.datetime64("2026-03-02", "ns") + np.arange(rows) * 1_000_000,
+        self.polars = pl.DataFrame({"ts": np.datetime64("2026-03-02", "ns") + np.arange(rows) * np.timedelta64(1, "ms"),
                                     "sensor": chance.integers(0, 1000, rows), "celsius": chance.uniform(0, 100, rows)})
         self.pandas = self.polars.to_pandas()
         self.database = duckdb.connect(config={"threads": 1})
