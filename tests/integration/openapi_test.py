@@ -3,8 +3,10 @@
 usage: openapi_test.py PROGRAM"""
 import os
 import pathlib
+import random
 import subprocess
 import sys
+import urllib.parse
 
 from api import Api
 from program import Program, main
@@ -60,6 +62,18 @@ checks.negative_data_rejection.enabled = false
 
 
 class OpenApi(Program):
+    def test_an_invented_cursor_is_refused(self) -> None:
+        api = Api(self, key="secret")
+        api.deploy("stream S = T .emit(v: v)")
+        chance = random.Random(1)
+        alphabet = "09af-. %&\"\\\x00\x1f\x7f\u00e9\u2028\U0001f600"
+        for _ in range(100):
+            # No cursor contains this letter.
+            cursor = "".join(chance.choices(alphabet, k=chance.choice([0, 3, 70]))) + "z"
+            for path in ("/api/v1/audit?from=", "/api/v1/pipelines/rules/state?after="):
+                answer = api.call("GET", path + urllib.parse.quote(cursor, safe=""))
+                self.assertEqual((answer.status, "cursor" in answer.json["error"]), (400, True), (path, cursor, answer))
+
     def test_nothing_is_found(self) -> None:
         if not (TOOLS / "schemathesis").exists():
             self.skipTest("schemathesis is not installed in build/schemathesis: ./dev test does it where PyPI can be reached")
@@ -67,8 +81,6 @@ class OpenApi(Program):
         api.deploy("stream S = T .emit(v: v)")
         api.deploy("stream S = T .emit(v: v)", "second")
         cursor = api.call("GET", "/api/v1/audit?limit=1").json["next"]
-        refused = api.call("GET", "/api/v1/pipelines/rules/state?after=start")
-        self.assertEqual((refused.status, "invalid cursor `start`" in refused.json["error"]), (400, True))
         self.path("schemathesis.toml", CONFIGURATION.format(key=api.key, cursor=cursor, examples=10))
         command = [sys.executable, "-m", "schemathesis.cli", "--config-file", "schemathesis.toml", "run", api.url + "/api/v1/openapi.json", "--exclude-path-regex", LEFT_OUT]
         done = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, cwd=self.folder.name, check=False,
