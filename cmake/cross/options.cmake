@@ -24,6 +24,8 @@ if(WIN32)
   # The limits on nesting assume 8 MB of stack. Threads inherit this size.
   add_link_options(-static LINKER:--stack,8388608 LINKER:--no-insert-timestamp)
   add_link_options(LINKER:--file-alignment,4096)  # otherwise Wine copies the executable at each start
+  # In C++23, <typeinfo> defines an operator== that the static libstdc++ also has (GCC bug 110572). The two are equivalent.
+  add_link_options(LINKER:--allow-multiple-definition)
   string(APPEND CMAKE_CXX_STANDARD_LIBRARIES " -lws2_32 -lmswsock -lcrypt32 -lbcrypt -lsecur32")
   if(VARPULIS_OPTIMIZE STREQUAL "0")
     cmake_language(DEFER CALL varpulis_adapt_unoptimized_mingw)
