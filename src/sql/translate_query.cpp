@@ -92,6 +92,12 @@ class QueryTranslation {
     const bool has_key = table != nullptr && !table->primary_key.empty(),
                is_now = is_processing_time(left, time, table);
     if (has_key && (!is_now || !file_.input_ends)) return (to.stored = table) != nullptr;
+    if (!is_now && table == nullptr && is_inserted_into(from.table)) {
+      return scope_.fail(
+          code::unsupported, from.table.at,
+          fmt::format("FOR SYSTEM_TIME AS OF cannot read `{}`, because this script inserts into it", from.table.text),
+          "run the join as a second script");
+    }
     if (!is_now) {
       return scope_.fail(code::unsupported, time.at,
                          "FOR SYSTEM_TIME AS OF an event time needs a table with a primary key",
@@ -150,6 +156,12 @@ class QueryTranslation {
     }
     const auto table = std::ranges::find_if(file_.tables, has_name, &DeclaredTable::name);
     return table == file_.tables.end() || std::ranges::any_of(file_.views, has_name, &View::name) ? nullptr : &*table;
+  }
+
+  [[nodiscard]] bool is_inserted_into(const Identifier& name) const {
+    const auto has_name = [&](const Identifier& other) { return is_same_name(name, other); };
+    return std::ranges::any_of(file_.tables, has_name, &DeclaredTable::name) &&
+           std::ranges::any_of(file_.views, has_name, &View::name);
   }
 
   std::optional<Chain> read_table(const Identifier& table, const Reading& reading) {
