@@ -33,6 +33,10 @@ RULES = [
     ("std::shared_mutex", re.compile(r"\bstd::shared_(?:timed_)?mutex\b"), ("src/base/shared_mutex.h",), "use SharedMutex of base/shared_mutex.h"),
     ("thread_local with a destructor", re.compile(r"\bthread_local\s+(?:const\s+)?std::(?:string|vector|function|\w*map|\w+_ptr)\b[^;*=]*[;=]"), (),
      "mingw-w64 frees it before the destructor runs: keep a pointer to an object that the thread owns"),
+    ("library function that GCC 12 lacks", re.compile(
+        r"\branges::(?:contains\w*|to|fold_\w+|(?:starts|ends)_with|find_last\w*|iota)\b|\.(?:append|prepend|insert|assign)_range\(|"
+        r"\bviews::(?:zip\w*|enumerate|chunk\w*|slide|stride|adjacent\w*|pairwise\w*|join_with|cartesian_product|repeat)\b|"
+        r"\bstd::(?:from_range|forward_like|bind_back)\b"), (), "the builds for ARM and Windows use that compiler (docs/adr/0073-toolchain.md)"),
     MUTEX,
 ]
 # The server knows programs by id, so that they may run on another machine. Its tests may set up a local worker.

@@ -40,7 +40,7 @@ class ClockGuard final : public data::TimeGuard {
   /// Events of these types get the engine clock if they have no timestamp; see tables_following_clock().
   void set_types_following_clock(std::vector<std::string> types) { types_following_clock_ = std::move(types); }
   [[nodiscard]] bool follows_clock(std::string_view type, EventTime timestamp) const {
-    return timestamp == arrival_.written && std::ranges::contains(types_following_clock_, type);
+    return timestamp == arrival_.written && std::ranges::count(types_following_clock_, type) > 0;
   }
   /// Since the last call.
   [[nodiscard]] std::vector<Outlier> take_outliers() { return std::exchange(outliers_, {}); }

@@ -97,8 +97,9 @@ std::vector<std::string> tables_following_clock(const plan::Plan& plan) {
   for (const sema::SqlTable& table : plan.sql.tables) {
     const auto combines_it = [&](const plan::Stage& stage) {
       std::vector<std::string> inputs = stage.input_types;
-      for (const std::uint32_t rank : stage.needed) inputs.append_range(plan.stages[rank].input_types);
-      return std::ranges::contains(inputs, table.type) && std::ranges::any_of(inputs, is_dated);
+      for (const std::uint32_t rank : stage.needed)
+        std::ranges::copy(plan.stages[rank].input_types, std::back_inserter(inputs));
+      return std::ranges::count(inputs, table.type) > 0 && std::ranges::any_of(inputs, is_dated);
     };
     if (is_untimed(plan, table) && std::ranges::any_of(plan.stages, combines_it)) types.push_back(table.type);
   }

@@ -14,13 +14,15 @@ class Forbidden(unittest.TestCase):
                      "std::regex pattern;", "std::any value;", "#include <regex>", "using namespace std;",
                      "auto x = co_await connect({.host = host});", "co_await spawn([=] { run(); });",
                      "std::this_thread::sleep_for(1s);", "#include <xxhash.h>",
+                     "std::ranges::contains(names, name);", "all.append_range(part);", "std::views::zip(a, b);",
                      "if (auto* a = dynamic_cast<A*>(p)) {\n  f();\n} else if (dynamic_cast<B*>(p)) {\n}"]:
             with self.subTest(code):
                 self.assertEqual(len(problems(code)), 1, problems(code))
 
     def test_accepts_what_only_looks_alike(self):
         for code in ["row.time(0);", "const auto operand = grand(3);", "EventTime time(0);", "std::any_of(a, b, c);",
-                     "auto x = co_await connect(options); if (x) { y(); }", "clock_.now();", "int n = 1'000'000; f(n);"]:
+                     "auto x = co_await connect(options); if (x) { y(); }", "clock_.now();", "int n = 1'000'000; f(n);",
+                     "names.contains(name);", "std::ranges::copy(part, to);"]:
             with self.subTest(code):
                 self.assertEqual(problems(code), [])
 
