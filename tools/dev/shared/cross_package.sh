@@ -52,7 +52,7 @@ arm_wheel() {
   ls build/wheel/cross/*_aarch64.whl
 }
 
-# Installs the Windows wheel into a virtual environment under Wine, and tests it there.
+# Installs the Windows wheel under Wine, and tests it there. A virtual environment would need CopyFile2, which Wine 8 lacks.
 try_windows_wheel() (
   . tools/dev/shared/wine.sh
   start_wine
@@ -61,8 +61,8 @@ try_windows_wheel() (
   rm -rf build/wheel/wine
   # Pipes, because Python under Wine rejects some other kinds of standard streams.
   : | {
-    wine build/wheel/python-windows/python.exe -m venv build/wheel/wine &&
-      wine build/wheel/wine/Scripts/python.exe -m pip install --quiet --no-index --ignore-requires-python --disable-pip-version-check build/wheel/cross/*-win_amd64.whl &&
-      wine build/wheel/wine/Scripts/python.exe python/tests/smoke.py -v
+    wine build/wheel/python-windows/python.exe -m pip install --quiet --no-index --ignore-requires-python --disable-pip-version-check \
+      --no-warn-script-location --prefix build/wheel/wine build/wheel/cross/*-win_amd64.whl &&
+      PYTHONPATH=build/wheel/wine/Lib/site-packages wine build/wheel/python-windows/python.exe python/tests/smoke.py -v
   } 2>&1 | cat
 )
