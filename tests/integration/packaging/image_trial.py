@@ -27,6 +27,8 @@ class Files(Program):
     def setUp(self) -> None:
         super().setUp()
         self.image = Image(self, self.name)
+        # Before FilesForArm adds its emulator, which is not part of the image.
+        self.size = sum(file.lstat().st_size for file in self.image.root.rglob("*"))
 
     def inside(self, *arguments: str, given: bytes = b"") -> subprocess.CompletedProcess[bytes]:
         """`docker run -i varpulis ARGUMENTS`"""
@@ -34,9 +36,8 @@ class Files(Program):
                               input=given, capture_output=True, timeout=120, check=False)
 
     def test_it_is_small_and_has_the_licences_of_its_packages(self) -> None:
-        size = sum(file.lstat().st_size for file in self.image.root.rglob("*"))
-        print(f"{size / 1e6:.0f} MB ", end="", file=sys.stderr)
-        self.assertLess(size, 150e6)
+        print(f"{self.size / 1e6:.0f} MB ", end="", file=sys.stderr)
+        self.assertLess(self.size, 150e6)
         self.assertEqual(self.image.config["User"], "1000:1000")
         packages = [file.name for file in (self.image.root / "var/lib/dpkg/status.d").iterdir()]
         self.assertIn("libssl3", packages)
