@@ -39,8 +39,8 @@ ERRORS = {
         ("SELECT §* FROM t JOIN u ON t.a = u.a", "CREATE TABLE"),
         ("SELECT t.a FROM t LEFT JOIN u ON t.a = u.a AND §t.b < u.b", "bounds on their time columns"),
         ("SELECT t.a FROM t JOIN u FOR SYSTEM_TIME AS OF §t.ts ON t.a = u.a", "PRIMARY KEY"),
-        ("CREATE TABLE u (ts TIMESTAMP(3), a INT, PRIMARY KEY (a) NOT ENFORCED, WATERMARK FOR ts AS ts); INSERT INTO u SELECT ts, a FROM v; "
-         "SELECT t.a FROM t JOIN §u FOR SYSTEM_TIME AS OF t.ts ON t.a = u.a", "second script"),
+        (("CREATE TABLE u (ts TIMESTAMP(3), a INT, PRIMARY KEY (a) NOT ENFORCED, WATERMARK FOR ts AS ts); INSERT INTO u SELECT ts, a FROM v; "
+          "SELECT t.a FROM t JOIN §u FOR SYSTEM_TIME AS OF t.ts ON t.a = u.a"), "second script"),
         ("SELECT t.a FROM t §FULL JOIN 'u.csv' u ON t.a = u.a", "LEFT JOIN"),
         ("SELECT t.a FROM t §JOIN 'u.csv' u ON t.a < u.a", "equal key"),
         ("SELECT §LEAD(a) OVER (ORDER BY ts) FROM t", "NEXT"),
