@@ -63,7 +63,8 @@ class ScriptTranslation {
     report_unopened_connectors();
     for (const ScriptQuery& query : script_.queries) {
       const Identifier& name = query.named.alias.name;
-      if (query.is_insert ? !uses_.of(name).readers.empty() : !name.text.empty()) file_.views.push_back({.name = name});
+      if (query.is_insert ? !uses_.of(name).readers.empty() : !name.text.empty())
+        file_.views.push_back({.name = name, .is_insert = query.is_insert});
     }
     if (!is_valid() || !std::ranges::all_of(script_.queries, [this](ScriptQuery& each) { return add_query(each); }))
       return {};

@@ -92,7 +92,7 @@ class QueryTranslation {
     const bool has_key = table != nullptr && !table->primary_key.empty(),
                is_now = is_processing_time(left, time, table);
     if (has_key && (!is_now || !file_.input_ends)) return (to.stored = table) != nullptr;
-    if (!is_now && table == nullptr && is_inserted_into(from.table)) {
+    if (!is_now && is_inserted_into(from.table)) {
       return scope_.fail(
           code::unsupported, from.table.at,
           fmt::format("FOR SYSTEM_TIME AS OF cannot read `{}`, because this script inserts into it", from.table.text),
@@ -159,9 +159,8 @@ class QueryTranslation {
   }
 
   [[nodiscard]] bool is_inserted_into(const Identifier& name) const {
-    const auto has_name = [&](const Identifier& other) { return is_same_name(name, other); };
-    return std::ranges::any_of(file_.tables, has_name, &DeclaredTable::name) &&
-           std::ranges::any_of(file_.views, has_name, &View::name);
+    return std::ranges::any_of(file_.views,
+                               [&](const View& view) { return view.is_insert && is_same_name(name, view.name); });
   }
 
   std::optional<Chain> read_table(const Identifier& table, const Reading& reading) {

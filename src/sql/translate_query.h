@@ -12,6 +12,7 @@ struct View {
   Identifier name;
   std::optional<Flow> flow = {};  // none before its definition
   bool is_read = false;
+  bool is_insert = false;  // a table that the script writes and reads
 };
 
 /// What the statements of a file share.
